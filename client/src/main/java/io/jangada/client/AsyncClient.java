@@ -8,6 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.jangada.api.etcdserverpb.AlarmRequest;
 import io.jangada.api.etcdserverpb.ClusterGrpc;
+import io.jangada.api.etcdserverpb.CompactionRequest;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.LeaseGrantRequest;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
@@ -28,11 +29,7 @@ import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.api.jangadapb.AdminGrpc;
 import io.jangada.api.jangadapb.MemberReadmitRequest;
-import io.jangada.client.retry.Retry;
 
-import org.jspecify.annotations.Nullable;
-
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -57,38 +54,22 @@ public final class AsyncClient {
                     .build();
 
     private final Client client;
-    private final ClusterConnections route;
-    private final @Nullable ClientSessions sessions;
-    private final Duration timeout;
-    private final KeyNamespace namespace;
+    private final KvProtoMapper kvMapper;
 
-    AsyncClient(
-            Client client,
-            ClusterConnections route,
-            @Nullable ClientSessions sessions,
-            Duration timeout,
-            KeyNamespace namespace) {
+    AsyncClient(Client client) {
         this.client = client;
-        this.route = route;
-        this.sessions = sessions;
-        this.timeout = timeout;
-        this.namespace = namespace;
+        this.kvMapper = client.kvMapper;
     }
 
     /** Writes one key. */
     public CompletableFuture<Result.Put> put(Operation.Put put) {
-        return call(
-                inSession(KVGrpc.getPutMethod()),
-                ProtoMapper.toProto(namespace.addPrefix(put)),
-                response -> namespace.stripPrefix(ProtoMapper.fromProto(response)));
+        return call(inSession(KVGrpc.getPutMethod()), kvMapper.toProto(put), kvMapper::fromProto);
     }
 
     /** Reads a range of keys. */
     public CompletableFuture<Result.Get> get(Operation.Get get) {
         return call(
-                idempotent(KVGrpc.getRangeMethod()),
-                ProtoMapper.toProto(namespace.addPrefix(get)),
-                response -> namespace.stripPrefix(ProtoMapper.fromProto(response)));
+                idempotent(KVGrpc.getRangeMethod()), kvMapper.toProto(get), kvMapper::fromProto);
     }
 
     /** Reads a range of keys in parts; see {@link Client#getStreamed}. */
@@ -96,25 +77,24 @@ public final class AsyncClient {
         // A streaming method, whose responses MergingCall joins.
         return call(
                 idempotent(KVGrpc.getRangeStreamMethod()),
-                ProtoMapper.toProto(namespace.addPrefix(get)),
-                response ->
-                        namespace.stripPrefix(ProtoMapper.fromProto(response.getRangeResponse())));
+                kvMapper.toProto(get),
+                response -> kvMapper.fromProto(response.getRangeResponse()));
     }
 
     /** Deletes a range of keys. */
     public CompletableFuture<Result.Delete> delete(Operation.Delete delete) {
         return call(
                 inSession(KVGrpc.getDeleteRangeMethod()),
-                ProtoMapper.toProto(namespace.addPrefix(delete)),
-                response -> namespace.stripPrefix(ProtoMapper.fromProto(response)));
+                kvMapper.toProto(delete),
+                kvMapper::fromProto);
     }
 
     /** Runs a transaction atomically. */
     public CompletableFuture<Result.Txn> txn(Operation.Txn txn) {
         return call(
-                sessions != null && onlyReads(txn) ? idempotent(TXN) : inSession(TXN),
-                ProtoMapper.toProto(namespace.addPrefix(txn)),
-                response -> namespace.stripPrefix(ProtoMapper.fromProto(response)));
+                client.sessions != null && onlyReads(txn) ? idempotent(TXN) : inSession(TXN),
+                kvMapper.toProto(txn),
+                kvMapper::fromProto);
     }
 
     /** Returns whether a server answers the transaction without the log, as it does a range. */
@@ -128,10 +108,9 @@ public final class AsyncClient {
      * only after it has removed that history.
      */
     public CompletableFuture<Result.Compact> compact(long revision, boolean physical) {
-        return call(
-                inSession(KVGrpc.getCompactMethod()),
-                ProtoMapper.compactionRequest(revision, physical),
-                ProtoMapper::fromProto);
+        CompactionRequest request =
+                CompactionRequest.newBuilder().setRevision(revision).setPhysical(physical).build();
+        return call(inSession(KVGrpc.getCompactMethod()), request, ProtoMapper::fromProto);
     }
 
     /**
@@ -165,10 +144,7 @@ public final class AsyncClient {
     public CompletableFuture<Lease.Left> leaseTimeToLive(long id, boolean keys) {
         LeaseTimeToLiveRequest request =
                 LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys).build();
-        return call(
-                idempotent(LeaseGrpc.getLeaseTimeToLiveMethod()),
-                request,
-                response -> namespace.stripPrefix(ProtoMapper.fromProto(response)));
+        return call(idempotent(LeaseGrpc.getLeaseTimeToLiveMethod()), request, kvMapper::fromProto);
     }
 
     /**
@@ -280,13 +256,15 @@ public final class AsyncClient {
         return call(idempotent(MaintenanceGrpc.getAlarmMethod()), request, ProtoMapper::fromProto);
     }
 
-    KeyNamespace namespace() {
-        return namespace;
-    }
-
     <Q, R, T> CompletableFuture<T> call(
             UnaryRpc<Q, R> rpc, Q request, Function<R, T> responseMapper) {
-        return RetryingCall.start(
-                rpc, request, responseMapper, route, sessions, Retry.STANDARD, timeout.toNanos());
+        return new RetryingCall<>(
+                        rpc,
+                        request,
+                        responseMapper,
+                        client.connections,
+                        client.sessions,
+                        client.timeout)
+                .start();
     }
 }

@@ -56,11 +56,7 @@ final class AuthProtoMapper {
                 .setKey(permission.range().key())
                 .setRangeEnd(permission.range().end())
                 .setPermType(
-                        switch (permission.type()) {
-                            case READ -> io.jangada.api.authpb.Permission.Type.READ;
-                            case WRITE -> io.jangada.api.authpb.Permission.Type.WRITE;
-                            case READWRITE -> io.jangada.api.authpb.Permission.Type.READWRITE;
-                        })
+                        io.jangada.api.authpb.Permission.Type.valueOf(permission.type().name()))
                 .build();
     }
 }

@@ -9,7 +9,6 @@ import io.jangada.api.etcdserverpb.AuthenticateResponse;
 import io.jangada.client.internal.ClientTlsConfig;
 import io.jangada.client.internal.Endpoint;
 import io.jangada.client.retry.Endpoints;
-import io.jangada.client.retry.Retry;
 
 import org.jspecify.annotations.Nullable;
 
@@ -52,20 +51,22 @@ public final class Client implements AutoCloseable {
     private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(5);
     private static final Duration CONNECT_TIMEOUT_DEFAULT = Duration.ofSeconds(2);
 
-    private final ClusterConnections connections;
-    private final @Nullable ClientSessions sessions;
-    private final Duration timeout;
+    final ClusterConnections connections;
+    final @Nullable ClientSessions sessions;
+    final Duration timeout;
+    final KvProtoMapper kvMapper;
     private final AsyncClient async;
 
     private Client(
             ClusterConnections connections,
             @Nullable ClientSessions sessions,
             Duration timeout,
-            KeyNamespace namespace) {
+            KvProtoMapper kvMapper) {
         this.connections = connections;
         this.sessions = sessions;
         this.timeout = timeout;
-        this.async = new AsyncClient(this, connections, sessions, timeout, namespace);
+        this.kvMapper = kvMapper;
+        this.async = new AsyncClient(this);
     }
 
     /**
@@ -95,7 +96,7 @@ public final class Client implements AutoCloseable {
      * @throws IllegalArgumentException if the timeout is not positive
      */
     public Client withTimeout(Duration timeout) {
-        return new Client(connections, sessions, requirePositive(timeout), async.namespace());
+        return new Client(connections, sessions, requirePositive(timeout), kvMapper);
     }
 
     /**
@@ -122,7 +123,7 @@ public final class Client implements AutoCloseable {
 
     /** Like {@link #namespace(String)}, for a binary prefix. */
     public Client namespace(ByteString prefix) {
-        return new Client(connections, sessions, timeout, async.namespace().nested(prefix));
+        return new Client(connections, sessions, timeout, kvMapper.nested(prefix));
     }
 
     /**
@@ -139,7 +140,7 @@ public final class Client implements AutoCloseable {
                         connections.pinnedTo(i),
                         sessions == null ? null : sessions.pinnedTo(i),
                         timeout,
-                        async.namespace());
+                        kvMapper);
             }
         }
         throw new IllegalArgumentException(endpoint + " is not an endpoint of this client");
@@ -229,7 +230,7 @@ public final class Client implements AutoCloseable {
      * }</pre>
      */
     public Watcher watch(Watch watch) throws InterruptedException {
-        return Watcher.start(connections, watch, timeout, async.namespace());
+        return Watcher.start(connections, watch, timeout, kvMapper);
     }
 
     /** Grants a lease with a TTL in seconds; see {@link AsyncClient#grantLease}. */
@@ -322,7 +323,7 @@ public final class Client implements AutoCloseable {
 
     /** Transfers leadership to the given member; see {@link AsyncClient#moveLeader}. */
     public void moveLeader(long targetId) {
-        long unused = await(async.moveLeader(targetId));
+        await(async.moveLeader(targetId));
     }
 
     /**
@@ -371,7 +372,7 @@ public final class Client implements AutoCloseable {
      *     renewing it
      */
     public Lock lock(String name, long ttlSeconds) throws InterruptedException {
-        return Lock.acquire(this, name, ttlSeconds);
+        return new Lock(this, name, ttlSeconds);
     }
 
     /**
@@ -381,7 +382,7 @@ public final class Client implements AutoCloseable {
      * @param ttlSeconds the TTL of the lease behind the leadership
      */
     public Lead campaign(String name, String value, long ttlSeconds) throws InterruptedException {
-        return Lead.campaign(this, name, value, ttlSeconds);
+        return new Lead(this, name, value, ttlSeconds);
     }
 
     /** Returns the key and published value of an election's leader; empty if it has no leader. */
@@ -391,7 +392,7 @@ public final class Client implements AutoCloseable {
 
     /** Starts observing the leader of an election. The caller must close the observer. */
     public Observer observe(String name) throws InterruptedException {
-        return Observer.start(this, name);
+        return new Observer(this, name);
     }
 
     /** Returns the maintenance operations: alarms, defragmentation, hashes and downgrades. */
@@ -401,7 +402,7 @@ public final class Client implements AutoCloseable {
 
     /** Returns the operations on users, roles and authentication. */
     public Users users() {
-        return new Users(async);
+        return new Users(this);
     }
 
     /**
@@ -566,14 +567,15 @@ public final class Client implements AutoCloseable {
 
         private static CompletableFuture<String> logIn(
                 ClusterConnections connections, AuthenticateRequest request, Duration timeout) {
-            return RetryingCall.start(
-                            UnaryRpc.idempotent(AuthGrpc.getAuthenticateMethod()),
+            var rpc = UnaryRpc.idempotent(AuthGrpc.getAuthenticateMethod());
+            return new RetryingCall<>(
+                            rpc,
                             request,
                             AuthenticateResponse::getToken,
                             connections,
                             null,
-                            Retry.STANDARD,
-                            timeout.toNanos())
+                            timeout)
+                    .start()
                     .exceptionally(failure -> {
                         if (failure instanceof CallException refused
                                 && AUTH_NOT_ENABLED.equals(refused.getMessage())) {
@@ -606,25 +608,21 @@ public final class Client implements AutoCloseable {
                             .toList();
             int first = ThreadLocalRandom.current().nextInt(servers.size());
             Endpoints selector = new Endpoints(servers.size(), first);
-            ClusterConnections connections =
-                    new ClusterConnections(servers, channels, selector, null);
+            var anonymous = new ClusterConnections(servers, channels, selector, null);
             AuthenticateRequest user = login;
+            TokenCredentials credentials = null;
             if (user != null) {
-                ClusterConnections anonymous = connections;
-                TokenCredentials credentials =
-                        new TokenCredentials(() -> logIn(anonymous, user, timeout));
-                connections = new ClusterConnections(servers, channels, selector, credentials);
+                credentials = new TokenCredentials(() -> logIn(anonymous, user, timeout));
             } else if (token != null) {
                 CompletableFuture<String> fixed = CompletableFuture.completedFuture(token);
-                connections =
-                        new ClusterConnections(
-                                servers, channels, selector, new TokenCredentials(() -> fixed));
+                credentials = new TokenCredentials(() -> fixed);
             }
+            var connections = new ClusterConnections(servers, channels, selector, credentials);
             return new Client(
                     connections,
                     sessions ? new ClientSessions(connections) : null,
                     timeout,
-                    KeyNamespace.NONE);
+                    KvProtoMapper.NO_PREFIX);
         }
     }
 }

@@ -2,7 +2,6 @@ package io.jangada.client;
 
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
-import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.jangada.client.internal.Endpoint;
 
@@ -99,7 +98,7 @@ final class EndpointResolver extends NameResolver {
     private void publish(ResolutionResult result) {
         resolving = false;
         if (listener != null) {
-            Status unused = listener.onResult2(result);
+            listener.onResult2(result);
         }
     }
 

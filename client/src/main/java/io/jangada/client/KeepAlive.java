@@ -52,7 +52,7 @@ public final class KeepAlive implements AutoCloseable {
         }
         long ttlNanos = TimeUnit.SECONDS.toNanos(lease.ttl());
         expiryNanos = sentNanos + ttlNanos;
-        schedule(sentNanos + ttlNanos / 3 - System.nanoTime(), this::renew);
+        RetryingCall.runAfter(sentNanos + ttlNanos / 3 - System.nanoTime(), this::renew);
         try {
             listener.accept(lease);
         } catch (RuntimeException | Error fault) {
@@ -61,13 +61,6 @@ public final class KeepAlive implements AutoCloseable {
             Thread thread = Thread.currentThread();
             thread.getUncaughtExceptionHandler().uncaughtException(thread, fault);
         }
-    }
-
-    /** Avoids the common pool, which the application may fill with blocking tasks. */
-    private static void schedule(long delayNanos, Runnable work) {
-        CompletableFuture.delayedExecutor(
-                        delayNanos, TimeUnit.NANOSECONDS, Thread::startVirtualThread)
-                .execute(work);
     }
 
     private void renew() {
@@ -94,9 +87,9 @@ public final class KeepAlive implements AutoCloseable {
         if (refused.code().equals("NOT_FOUND")) {
             lost.complete(refused);
         } else if (remaining <= RETRY_NANOS) {
-            schedule(remaining, () -> lost.complete(refused));
+            RetryingCall.runAfter(remaining, () -> lost.complete(refused));
         } else {
-            schedule(RETRY_NANOS, this::renew);
+            RetryingCall.runAfter(RETRY_NANOS, this::renew);
         }
     }
 

@@ -5,14 +5,11 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.v3electionpb.CampaignRequest;
 import io.jangada.api.v3electionpb.CampaignResponse;
 import io.jangada.api.v3electionpb.ElectionGrpc;
-import io.jangada.api.v3electionpb.LeaderKey;
 import io.jangada.api.v3electionpb.LeaderRequest;
-import io.jangada.api.v3electionpb.LeaderResponse;
 import io.jangada.api.v3electionpb.ProclaimRequest;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Leadership of a named election, won through {@link Client#campaign}. Other clients can see the
@@ -21,55 +18,32 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 public final class Lead implements AutoCloseable {
     private final Client client;
-    private final LeasedOwnership ownership;
-    private final LeaderKey leader;
-
-    private Lead(Client client, LeasedOwnership ownership, LeaderKey leader) {
-        this.client = client;
-        this.ownership = ownership;
-        this.leader = leader;
-    }
+    private final LeasedOwnership<CampaignResponse> ownership;
 
     /** Campaigns, and waits until this client is the leader. */
-    static Lead campaign(Client client, String name, String value, long ttlSeconds)
-            throws InterruptedException {
-        AtomicReference<LeaderKey> leader = new AtomicReference<>(LeaderKey.getDefaultInstance());
-        LeasedOwnership ownership =
+    Lead(Client client, String name, String value, long ttlSeconds) throws InterruptedException {
+        this.client = client;
+        CampaignRequest.Builder request =
+                CampaignRequest.newBuilder()
+                        .setName(client.kvMapper.prefixedName(name))
+                        .setValue(ByteString.copyFromUtf8(value));
+        ownership =
                 LeasedOwnership.acquire(
                         client,
                         ttlSeconds,
-                        (caller, lease) -> {
-                            CampaignRequest request =
-                                    CampaignRequest.newBuilder()
-                                            .setName(caller.namespace().prefixedName(name))
-                                            .setLease(lease)
-                                            .setValue(ByteString.copyFromUtf8(value))
-                                            .build();
-                            return caller.call(
-                                    UnaryRpc.waiting(ElectionGrpc.getCampaignMethod()),
-                                    request,
-                                    (CampaignResponse response) -> {
-                                        leader.set(response.getLeader());
-                                        return caller.namespace()
-                                                .stripPrefix(response.getLeader().getKey());
-                                    });
-                        });
-        return new Lead(client, ownership, leader.get());
+                        ElectionGrpc.getCampaignMethod(),
+                        lease -> request.setLease(lease).build());
     }
 
     /** Returns the key and published value of the current leader; empty if there is none. */
     static Optional<KeyValue> currentLeader(Client client, String name) {
-        KeyNamespace namespace = client.async().namespace();
         LeaderRequest request =
-                LeaderRequest.newBuilder().setName(namespace.prefixedName(name)).build();
+                LeaderRequest.newBuilder().setName(client.kvMapper.prefixedName(name)).build();
         try {
-            return Optional.of(
-                    client.call(
-                            UnaryRpc.idempotent(ElectionGrpc.getLeaderMethod()),
-                            request,
-                            (LeaderResponse response) ->
-                                    namespace.stripPrefix(
-                                            ProtoMapper.fromProto(response.getKv()))));
+            return client.call(
+                    UnaryRpc.idempotent(ElectionGrpc.getLeaderMethod()),
+                    request,
+                    response -> Optional.of(client.kvMapper.fromProto(response.getKv())));
         } catch (CallException failure) {
             if (String.valueOf(failure.getMessage()).endsWith("election: no leader")) {
                 return Optional.empty();
@@ -80,7 +54,7 @@ public final class Lead implements AutoCloseable {
 
     /** Returns the leader key, which exists as long as this client leads. */
     public ByteString key() {
-        return ownership.key();
+        return client.kvMapper.stripPrefix(ownership.response().getLeader().getKey());
     }
 
     /**
@@ -91,7 +65,7 @@ public final class Lead implements AutoCloseable {
     public void proclaim(String value) {
         ProclaimRequest request =
                 ProclaimRequest.newBuilder()
-                        .setLeader(leader)
+                        .setLeader(ownership.response().getLeader())
                         .setValue(ByteString.copyFromUtf8(value))
                         .build();
         client.call(UnaryRpc.inSession(ElectionGrpc.getProclaimMethod()), request, ignored -> true);

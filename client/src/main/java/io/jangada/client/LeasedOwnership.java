@@ -1,23 +1,29 @@
 package io.jangada.client;
 
-import com.google.protobuf.ByteString;
-
+import io.grpc.MethodDescriptor;
 import io.jangada.client.retry.Decision;
 import io.jangada.client.retry.Failure;
 import io.jangada.client.retry.Retry;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /**
  * Ownership of a lock or of an election's leadership, backed by a lease that this class keeps
  * alive. Implements the waiting and releasing that {@link Lock} and {@link Lead} share.
+ *
+ * @param <R> the response to the Lock or Campaign request
  */
-final class LeasedOwnership implements AutoCloseable {
+final class LeasedOwnership<R> implements AutoCloseable {
     /** In effect no timeout: the current owner may keep ownership for any length of time. */
     private static final Duration NO_TIMEOUT = Duration.ofDays(10_000);
 
@@ -30,7 +36,7 @@ final class LeasedOwnership implements AutoCloseable {
     private final Client client;
     private final long lease;
     private final KeepAlive keepAlive;
-    private ByteString key = ByteString.EMPTY;
+    private @Nullable R response;
 
     private LeasedOwnership(Client client, long lease, KeepAlive keepAlive) {
         this.client = client;
@@ -38,22 +44,14 @@ final class LeasedOwnership implements AutoCloseable {
         this.keepAlive = keepAlive;
     }
 
-    private static LeasedOwnership withNewLease(Client client, long ttlSeconds) {
+    private static <R> LeasedOwnership<R> withNewLease(Client client, long ttlSeconds) {
         long lease = client.grantLease(ttlSeconds).id();
         try {
-            return new LeasedOwnership(client, lease, client.keepAlive(lease, ignored -> {}));
+            return new LeasedOwnership<>(client, lease, client.keepAlive(lease, ignored -> {}));
         } catch (CallException failure) {
             revoke(client, lease);
             throw failure;
         }
-    }
-
-    /**
-     * Sends the Lock or Campaign request. The future completes with the owner key once ownership is
-     * acquired.
-     */
-    interface AcquireRequest {
-        CompletableFuture<ByteString> send(AsyncClient caller, long lease);
     }
 
     /**
@@ -63,26 +61,37 @@ final class LeasedOwnership implements AutoCloseable {
      * <p>Each attempt uses a new lease, and so a new key. The failed server may still delete the
      * key of the earlier attempt, so that key must not be the one that proves ownership.
      */
-    static LeasedOwnership acquire(Client client, long ttlSeconds, AcquireRequest request)
+    static <Q, R> LeasedOwnership<R> acquire(
+            Client client,
+            long ttlSeconds,
+            MethodDescriptor<Q, R> method,
+            LongFunction<Q> requestWithLease)
             throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return tryAcquire(client, ttlSeconds, request);
+                return tryAcquire(client, ttlSeconds, method, requestWithLease);
             } catch (CallException.OutcomeUnknown failure) {
                 backOffOrThrow(failure, attempt);
             }
         }
     }
 
-    private static LeasedOwnership tryAcquire(
-            Client client, long ttlSeconds, AcquireRequest request) throws InterruptedException {
-        LeasedOwnership ownership = withNewLease(client, ttlSeconds);
+    private static <Q, R> LeasedOwnership<R> tryAcquire(
+            Client client,
+            long ttlSeconds,
+            MethodDescriptor<Q, R> method,
+            LongFunction<Q> requestWithLease)
+            throws InterruptedException {
+        LeasedOwnership<R> ownership = withNewLease(client, ttlSeconds);
         boolean acquired = false;
         try {
-            CompletableFuture<ByteString> response =
-                    request.send(client.withTimeout(NO_TIMEOUT).async(), ownership.lease);
+            Q request = requestWithLease.apply(ownership.lease);
+            CompletableFuture<R> response =
+                    client.withTimeout(NO_TIMEOUT)
+                            .async()
+                            .call(UnaryRpc.waiting(method), request, Function.identity());
             var unused = ownership.lost().thenRun(() -> response.cancel(true));
-            ownership.key = await(response);
+            ownership.response = await(response);
             if (ownership.lost().isDone()) {
                 throw new CallException.OutcomeUnknown("UNAVAILABLE", LEASE_EXPIRED);
             }
@@ -95,8 +104,7 @@ final class LeasedOwnership implements AutoCloseable {
         }
     }
 
-    private static ByteString await(CompletableFuture<ByteString> response)
-            throws InterruptedException {
+    private static <R> R await(CompletableFuture<R> response) throws InterruptedException {
         try {
             return response.get();
         } catch (InterruptedException stopped) {
@@ -136,12 +144,8 @@ final class LeasedOwnership implements AutoCloseable {
         }
     }
 
-    ByteString key() {
-        return key;
-    }
-
-    long lease() {
-        return lease;
+    R response() {
+        return Objects.requireNonNull(response);
     }
 
     CompletableFuture<CallException> lost() {
@@ -161,7 +165,7 @@ final class LeasedOwnership implements AutoCloseable {
     private static void revoke(Client client, long lease) {
         for (int attempt = 0; attempt < REVOKE_ATTEMPTS_MAX; attempt++) {
             try {
-                Result.Header unused = client.revokeLease(lease);
+                client.revokeLease(lease);
                 return;
             } catch (CallException.OutcomeUnknown unknownOutcome) {
                 // Revoking twice is harmless, so try again.

@@ -7,7 +7,6 @@ import io.jangada.api.v3lockpb.LockRequest;
 import io.jangada.api.v3lockpb.LockResponse;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A distributed mutual-exclusion lock, acquired through {@link Client#lock}. The client renews the
@@ -25,46 +24,30 @@ import java.util.concurrent.atomic.AtomicLong;
  * of the lock's {@link #key}.
  */
 public final class Lock implements AutoCloseable {
-    private final LeasedOwnership ownership;
-    private final long revision;
-
-    private Lock(LeasedOwnership ownership, long revision) {
-        this.ownership = ownership;
-        this.revision = revision;
-    }
+    private final LeasedOwnership<LockResponse> ownership;
+    private final ByteString key;
 
     /** Waits until the lock is acquired. */
-    static Lock acquire(Client client, String name, long ttlSeconds) throws InterruptedException {
-        AtomicLong revision = new AtomicLong();
-        LeasedOwnership ownership =
+    Lock(Client client, String name, long ttlSeconds) throws InterruptedException {
+        LockRequest.Builder request =
+                LockRequest.newBuilder().setName(client.kvMapper.prefixedName(name));
+        ownership =
                 LeasedOwnership.acquire(
                         client,
                         ttlSeconds,
-                        (caller, lease) -> {
-                            LockRequest request =
-                                    LockRequest.newBuilder()
-                                            .setName(caller.namespace().prefixedName(name))
-                                            .setLease(lease)
-                                            .build();
-                            return caller.call(
-                                    UnaryRpc.waiting(LockGrpc.getLockMethod()),
-                                    request,
-                                    (LockResponse response) -> {
-                                        revision.set(response.getHeader().getRevision());
-                                        return caller.namespace().stripPrefix(response.getKey());
-                                    });
-                        });
-        return new Lock(ownership, revision.get());
+                        LockGrpc.getLockMethod(),
+                        lease -> request.setLease(lease).build());
+        key = client.kvMapper.stripPrefix(ownership.response().getKey());
     }
 
     /** Returns the owner key, which exists as long as the lock is held. */
     public ByteString key() {
-        return ownership.key();
+        return key;
     }
 
     /** Returns the store revision at which the lock was acquired. */
     public long revision() {
-        return revision;
+        return ownership.response().getHeader().getRevision();
     }
 
     /**

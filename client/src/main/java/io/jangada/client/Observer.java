@@ -29,14 +29,10 @@ public final class Observer implements AutoCloseable {
     private Optional<KeyValue> lastLeader = Optional.empty();
     private boolean upToDate;
 
-    private Observer(Client client, String name, Watcher watcher) {
+    Observer(Client client, String name) throws InterruptedException {
         this.client = client;
         this.name = name;
-        this.watcher = watcher;
-    }
-
-    static Observer start(Client client, String name) throws InterruptedException {
-        return new Observer(client, name, watch(client, name));
+        this.watcher = watch(client, name);
     }
 
     private static Watcher watch(Client client, String name) throws InterruptedException {
@@ -71,7 +67,7 @@ public final class Observer implements AutoCloseable {
      */
     private void awaitChange() throws InterruptedException {
         try {
-            Watch.Events unused = watcher.next();
+            watcher.next();
         } catch (CallException.Compacted ignored) {
             replaceWatcher(watch(client, name));
         }

@@ -24,6 +24,7 @@ import io.jangada.client.retry.SessionWrite;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -50,7 +51,6 @@ final class RetryingCall<Q, R, T> {
     private final Q request;
     private final Function<R, T> responseMapper;
     private final ClusterConnections connections;
-    private final Retry retry;
 
     /** Both are null unless the call is a write that may use a session. */
     private final @Nullable ClientSessions sessions;
@@ -76,23 +76,23 @@ final class RetryingCall<Q, R, T> {
     /** The failure of the latest attempt that may have been applied, which a retry may resolve. */
     private @Nullable CallException unresolved;
 
-    private RetryingCall(
+    RetryingCall(
             UnaryRpc<Q, R> rpc,
             Q request,
             Function<R, T> responseMapper,
             ClusterConnections connections,
             @Nullable ClientSessions sessions,
-            Retry retry,
-            long timeoutNanos) {
+            Duration timeout) {
         this.rpc = rpc;
         this.request = request;
         this.responseMapper = responseMapper;
         this.connections = connections;
-        this.retry = retry;
         this.sessions = rpc.retryable() == UnaryRpc.Retryable.IN_SESSION ? sessions : null;
         this.write =
-                this.sessions == null ? null : this.sessions.newWrite(retry, (MessageLite) request);
-        this.deadlineNanos = System.nanoTime() + timeoutNanos;
+                this.sessions == null
+                        ? null
+                        : this.sessions.newWrite(Retry.STANDARD, (MessageLite) request);
+        this.deadlineNanos = System.nanoTime() + timeout.toNanos();
     }
 
     /**
@@ -100,19 +100,9 @@ final class RetryingCall<Q, R, T> {
      * CallException}. Cancelling it cancels the attempt in flight; cancelling a derived future does
      * not.
      */
-    static <Q, R, T> CompletableFuture<T> start(
-            UnaryRpc<Q, R> rpc,
-            Q request,
-            Function<R, T> responseMapper,
-            ClusterConnections connections,
-            @Nullable ClientSessions sessions,
-            Retry retry,
-            long timeoutNanos) {
-        RetryingCall<Q, R, T> call =
-                new RetryingCall<>(
-                        rpc, request, responseMapper, connections, sessions, retry, timeoutNanos);
-        call.attempt();
-        return call.result;
+    CompletableFuture<T> start() {
+        attempt();
+        return result;
     }
 
     /** Runs the task after the delay. */
@@ -186,7 +176,7 @@ final class RetryingCall<Q, R, T> {
         long now = System.nanoTime();
         return write != null
                 ? write.attemptNanos(slowAttempts, now, deadlineNanos)
-                : retry.attemptNanos(
+                : Retry.STANDARD.attemptNanos(
                         rpc.isIdempotent(),
                         connections.endpoints().count(),
                         slowAttempts,
@@ -351,7 +341,7 @@ final class RetryingCall<Q, R, T> {
         long now = System.nanoTime();
         return write != null
                 ? write.decide(failure, attempts, now, deadlineNanos, jitter())
-                : retry.decide(
+                : Retry.STANDARD.decide(
                         rpc.isIdempotent(),
                         failure,
                         attempts,

@@ -33,9 +33,9 @@ import java.util.function.Function;
  * (see {@link Client.Builder#user}). Methods block and throw {@link CallException} on failure.
  */
 public final class Users {
-    private final AsyncClient client;
+    private final Client client;
 
-    Users(AsyncClient client) {
+    Users(Client client) {
         this.client = client;
     }
 
@@ -184,12 +184,11 @@ public final class Users {
     }
 
     private <Q, R, T> T read(MethodDescriptor<Q, R> method, Q request, Function<R, T> mapper) {
-        return Client.await(client.call(UnaryRpc.idempotent(method), request, mapper));
+        return client.call(UnaryRpc.idempotent(method), request, mapper);
     }
 
     private <Q, R> Header change(
             MethodDescriptor<Q, R> method, Q request, Function<R, ResponseHeader> header) {
-        return ProtoMapper.fromProto(
-                Client.await(client.call(UnaryRpc.inSession(method), request, header)));
+        return ProtoMapper.fromProto(client.call(UnaryRpc.inSession(method), request, header));
     }
 }

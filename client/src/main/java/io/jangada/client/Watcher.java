@@ -44,7 +44,7 @@ public final class Watcher implements AutoCloseable {
 
     private final ClusterConnections connections;
     private final Watch watch;
-    private final KeyNamespace namespace;
+    private final KvProtoMapper kvMapper;
 
     /**
      * The first revision not yet delivered; 0 until a server has reported the starting revision.
@@ -77,10 +77,10 @@ public final class Watcher implements AutoCloseable {
     /** Whether progress notifications are delivered to the caller. */
     private volatile boolean progress;
 
-    private Watcher(ClusterConnections connections, Watch watch, KeyNamespace namespace) {
+    private Watcher(ClusterConnections connections, Watch watch, KvProtoMapper kvMapper) {
         this.connections = connections;
-        this.watch = namespace.addPrefix(watch);
-        this.namespace = namespace;
+        this.watch = watch;
+        this.kvMapper = kvMapper;
         this.nextRevision = watch.revision();
         this.progress = watch.progress();
         this.call = openStream();
@@ -88,9 +88,9 @@ public final class Watcher implements AutoCloseable {
 
     /** Returns once a server has confirmed the watch, so that no later change is missed. */
     static Watcher start(
-            ClusterConnections connections, Watch watch, Duration timeout, KeyNamespace namespace)
+            ClusterConnections connections, Watch watch, Duration timeout, KvProtoMapper kvMapper)
             throws InterruptedException {
-        Watcher watcher = new Watcher(connections, watch, namespace);
+        Watcher watcher = new Watcher(connections, watch, kvMapper);
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         try {
             while (!watcher.confirmed) {
@@ -136,7 +136,7 @@ public final class Watcher implements AutoCloseable {
                     }
                 },
                 headers);
-        stream.sendMessage(ProtoMapper.toProto(watch.from(nextRevision)));
+        stream.sendMessage(kvMapper.toProto(watch.from(nextRevision)));
         stream.request(PREFETCH_RESPONSES);
         return stream;
     }
@@ -243,9 +243,9 @@ public final class Watcher implements AutoCloseable {
                 // A server that lags behind the previous one may report an older revision.
                 nextRevision = Math.max(nextRevision, response.getHeader().getRevision() + 1);
             }
-            return progress && !response.getCreated() ? ProtoMapper.fromProto(response) : null;
+            return progress && !response.getCreated() ? kvMapper.fromProto(response) : null;
         }
-        Watch.Events events = namespace.stripPrefix(ProtoMapper.fromProto(response));
+        Watch.Events events = kvMapper.fromProto(response);
         nextRevision = events.events().getLast().kv().modRevision() + 1;
         return events;
     }

@@ -37,7 +37,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * Runs one command line: parses it, dispatches the command, prints errors and returns the exit
@@ -51,13 +50,29 @@ public final class CommandRunner {
 
     private final CommandConsole console;
     private final Map<String, String> environment;
+    private final CommandFlags flags;
+    private final GlobalFlags settings;
+    private final GlobalFlags.@Nullable Login login;
+    private final ResultPrinter printer;
 
-    /** The settings of the running command, to explain its failure. */
-    private @Nullable GlobalFlags currentFlags;
+    /** The first and the last command word, which are the same for a top-level command. */
+    private final String group;
 
-    private CommandRunner(Map<String, String> environment, CommandConsole console) {
+    private final String command;
+
+    private @Nullable Client client;
+
+    private CommandRunner(
+            CommandFlags flags, Map<String, String> environment, CommandConsole console) {
+        this.flags = flags;
         this.environment = environment;
         this.console = console;
+        group = flags.command().getFirst();
+        command = flags.command().getLast();
+        settings = GlobalFlags.of(flags, environment);
+        login = settings.login(console);
+        boolean valueOnly = command.equals("get") && flags.isEnabled("--print-value-only");
+        printer = ResultPrinter.of(settings.format(), settings.hex(), valueOnly, console);
     }
 
     /**
@@ -69,21 +84,21 @@ public final class CommandRunner {
      */
     public static int run(
             List<String> arguments, Map<String, String> environment, CommandConsole console) {
-        return new CommandRunner(environment, console).run(arguments);
-    }
 
-    private int run(List<String> arguments) {
         try {
             boolean version = arguments.equals(List.of("--version"));
-            return dispatch(version ? List.of("version") : arguments);
+            CommandFlags flags = CommandParser.parse(version ? List.of("version") : arguments);
+            String text = fixedOutput(flags);
+            if (text != null) {
+                console.out(ByteText.of(text));
+                return EXIT_SUCCESS;
+            }
+            CompatibilityFlags.apply(flags, environment, console);
+            return new CommandRunner(flags, environment, console).execute();
         } catch (CommandException failure) {
             console.err("Error: " + failure.getMessage() + "\n");
-        } catch (IllegalArgumentException invalid) {
-            console.err("Error: " + ByteText.of(String.valueOf(invalid.getMessage())) + "\n");
-        } catch (CallException failure) {
-            printFailure(failure);
-        } catch (UncheckedIOException closed) {
-            console.err("Error: " + ByteText.of(String.valueOf(closed.getMessage())) + "\n");
+        } catch (IllegalArgumentException | UncheckedIOException failure) {
+            console.err("Error: " + ByteText.of(String.valueOf(failure.getMessage())) + "\n");
         } catch (InterruptedException interrupted) {
             console.err("Error: interrupted\n");
             return EXIT_INTERRUPTED;
@@ -91,119 +106,81 @@ public final class CommandRunner {
         return EXIT_FAILURE;
     }
 
-    private int dispatch(List<String> arguments) throws InterruptedException {
-        CommandFlags flags = CommandParser.parse(arguments);
+    /** Returns the output of a command that needs no cluster, or null for any other. */
+    private static @Nullable String fixedOutput(CommandFlags flags) {
         if (flags.asksForHelp()) {
-            console.out(ByteText.of(PicocliModel.helpPage(flags.command())));
-            return EXIT_SUCCESS;
+            return PicocliModel.helpPage(flags.command());
         }
-        return run(flags.command().getFirst(), flags.command().getLast(), flags);
+        return switch (flags.command().getFirst()) {
+            case "version" -> ClientVersion.TEXT;
+            case "completion" -> completionScript(flags);
+            default -> null;
+        };
     }
 
-    /** Dispatches a command. For a top-level command, {@code group} equals {@code command}. */
-    private int run(String group, String command, CommandFlags flags) throws InterruptedException {
-        if (group.equals("version")) {
-            console.out(ClientVersion.TEXT);
-            return EXIT_SUCCESS;
+    private static String completionScript(CommandFlags flags) {
+        if (!flags.arguments().equals(List.of("bash"))
+                && !flags.arguments().equals(List.of("zsh"))) {
+            throw new CommandException("completion expects one argument, bash or zsh");
         }
-        if (group.equals("completion")) {
-            printCompletionScript(flags);
-            return EXIT_SUCCESS;
+        return PicocliModel.completionScript();
+    }
+
+    private int execute() throws InterruptedException {
+        try {
+            return dispatch();
+        } catch (CallException failure) {
+            printFailure(failure);
+            return EXIT_FAILURE;
+        } finally {
+            if (client != null) {
+                client.close();
+            }
         }
-        CompatibilityFlags.apply(flags, environment, console);
-        GlobalFlags settings = readGlobalFlags(flags);
-        boolean valueOnly = command.equals("get") && flags.isEnabled("--print-value-only");
-        ResultPrinter printer =
-                ResultPrinter.of(settings.format(), settings.hex(), valueOnly, console);
-        if (group.equals("endpoint") || group.equals("defrag")) {
-            return runEndpointCommand(command, flags, settings, printer);
-        }
-        if (group.equals("check")) {
-            return check(command, flags, settings);
+    }
+
+    private int dispatch() throws InterruptedException {
+        if (printer instanceof TablePrinter && !acceptsTableFormat()) {
+            throw printer.unsupported();
         }
         switch (group) {
-            case "get", "put", "del", "txn" -> runKvCommand(command, flags, settings, printer);
-            case "compaction" -> compact(flags, settings);
-            case "alarm" -> {
-                rejectTableFormat(printer);
-                alarm(command, flags, settings, printer);
-            }
-            case "lease", "lock", "elect", "auth", "user", "role", "watch" -> {
-                rejectTableFormat(printer);
-                try (Client client = connect(settings)) {
-                    return run(group, command, flags, printer, client);
-                }
-            }
-            case "member" -> {
-                if (!command.equals("list")) {
-                    rejectTableFormat(printer);
-                }
-                try (Client client = connect(settings)) {
-                    new MemberCommands(flags, printer, settings.endpoints()).run(command, client);
-                }
-            }
-            case "make-mirror" -> {
-                try (Client client = connect(settings)) {
+            case "get", "put", "del", "txn" -> runKvCommand();
+            case "compaction" -> compact();
+            case "alarm" -> alarm();
+            case "watch" -> watch(client());
+            case "lease" -> new LeaseCommands(flags, printer, console).run(command, client());
+            case "auth", "user", "role" ->
+                    new AuthCommands(flags, printer, console).run(group, command, client());
+            case "member" ->
+                    new MemberCommands(flags, printer, settings.endpoints()).run(command, client());
+            case "make-mirror" ->
                     new MirrorCommand(flags, settings, console, MirrorCommand.REPORT_INTERVAL)
-                            .run(client);
-                }
-            }
-            case "downgrade" -> {
-                rejectTableFormat(printer);
-                downgrade(command, flags, settings, printer);
-            }
-            case "move-leader" -> moveLeader(flags, settings);
+                            .run(client());
+            case "downgrade" -> downgrade();
+            case "move-leader" -> moveLeader();
             case "snapshot" -> {
                 Path file = SnapshotCommands.parseTargetFile(flags, settings);
                 BackupFormat format = SnapshotCommands.parseFormat(flags);
-                try (Client client = connect(settings)) {
-                    new SnapshotCommands(client, settings, console).save(file, format);
-                }
+                new SnapshotCommands(client(), settings, console).save(file, format);
+            }
+            case "lock", "elect" -> {
+                return new LockCommands(flags, printer, console).run(command, client());
+            }
+            case "endpoint", "defrag" -> {
+                return runEndpointCommand() ? EXIT_SUCCESS : EXIT_FAILURE;
+            }
+            case "check" -> {
+                CheckCommands commands =
+                        new CheckCommands(
+                                client(), settings.endpoints(), settings.tls(), flags, console);
+                return commands.run(command) ? EXIT_SUCCESS : EXIT_FAILURE;
             }
             default -> throw new IllegalStateException("no handler for command " + group);
         }
         return EXIT_SUCCESS;
     }
 
-    private GlobalFlags readGlobalFlags(CommandFlags flags) {
-        GlobalFlags settings = GlobalFlags.of(flags, environment).promptForPassword(console);
-        currentFlags = settings;
-        return settings;
-    }
-
-    private void printCompletionScript(CommandFlags flags) {
-        if (!flags.arguments().equals(List.of("bash"))
-                && !flags.arguments().equals(List.of("zsh"))) {
-            throw new CommandException("completion expects one argument, bash or zsh");
-        }
-        console.out(ByteText.of(PicocliModel.completionScript()));
-    }
-
-    private int run(
-            String group, String command, CommandFlags flags, ResultPrinter printer, Client client)
-            throws InterruptedException {
-        switch (group) {
-            case "lock", "elect" -> {
-                return new LockCommands(flags, printer, console).run(command, client);
-            }
-            case "watch" -> watch(flags, printer, client);
-            case "lease" -> new LeaseCommands(flags, printer, console).run(command, client);
-            default -> new AuthCommands(flags, printer, console).run(group, command, client);
-        }
-        return EXIT_SUCCESS;
-    }
-
-    private int check(String command, CommandFlags flags, GlobalFlags settings)
-            throws InterruptedException {
-        try (Client client = connect(settings)) {
-            CheckCommands commands =
-                    new CheckCommands(client, settings.endpoints(), settings.tls(), flags, console);
-            return commands.run(command) ? EXIT_SUCCESS : EXIT_FAILURE;
-        }
-    }
-
-    private void watch(CommandFlags flags, ResultPrinter printer, Client client)
-            throws InterruptedException {
+    private void watch(Client client) throws InterruptedException {
         if (flags.isEnabled("--interactive")) {
             new InteractiveWatchCommand(client, printer, console, environment).run();
         } else {
@@ -211,38 +188,39 @@ public final class CommandRunner {
         }
     }
 
-    private static void rejectTableFormat(ResultPrinter printer) {
-        if (printer instanceof TablePrinter) {
-            throw printer.unsupported();
-        }
+    /** Whether the command prints a table, or does not use the printer. */
+    private boolean acceptsTableFormat() {
+        return switch (group) {
+            case "member" -> command.equals("list");
+            case "endpoint" -> true;
+            case "check", "compaction", "defrag", "make-mirror", "move-leader", "snapshot" -> true;
+            default -> false;
+        };
     }
 
     /** Runs get, put, del or txn. Validates the arguments before it sends any request. */
-    private void runKvCommand(
-            String command, CommandFlags flags, GlobalFlags settings, ResultPrinter printer) {
-        rejectTableFormat(printer);
+    private void runKvCommand() {
+
         Operation operation =
                 switch (command) {
-                    case "get" -> parseGet(flags, settings);
+                    case "get" -> parseGet();
                     case "put" -> KvArgumentParser.parsePut(flags, console);
                     case "del" -> KvArgumentParser.parseDelete(flags, console);
-                    default -> parseTxn(flags);
+                    default -> parseTxn();
                 };
-        try (Client client = connect(settings)) {
-            switch (operation) {
-                case Operation.Put put -> printer.result(client.put(put));
-                case Operation.Get get ->
-                        printer.result(
-                                flags.isEnabled("--stream")
-                                        ? client.getStreamed(get)
-                                        : client.get(get));
-                case Operation.Delete delete -> printer.result(client.delete(delete));
-                case Operation.Txn txn -> printer.result(client.txn(txn));
-            }
+        switch (operation) {
+            case Operation.Put put -> printer.result(client().put(put));
+            case Operation.Get get ->
+                    printer.result(
+                            flags.isEnabled("--stream")
+                                    ? client().getStreamed(get)
+                                    : client().get(get));
+            case Operation.Delete delete -> printer.result(client().delete(delete));
+            case Operation.Txn txn -> printer.result(client().txn(txn));
         }
     }
 
-    private static Operation parseGet(CommandFlags flags, GlobalFlags settings) {
+    private Operation parseGet() {
         Operation.Get get = KvArgumentParser.parseGet(flags);
         if (get.countOnly() && !settings.format().equals("fields")) {
             throw new CommandException("--count-only is only for `--write-out=fields`");
@@ -250,20 +228,18 @@ public final class CommandRunner {
         return get;
     }
 
-    private Operation parseTxn(CommandFlags flags) {
+    private Operation parseTxn() {
         flags.requireArguments(0, "txn command does not accept argument");
         return new TxnScriptParser(console, flags.isEnabled("--interactive")).read();
     }
 
-    private void compact(CommandFlags flags, GlobalFlags settings) {
+    private void compact() {
         long revision = KvArgumentParser.parseCompactionRevision(flags);
-        try (Client client = connect(settings)) {
-            client.compact(revision, flags.isEnabled("--physical"));
-        }
+        client().compact(revision, flags.isEnabled("--physical"));
         console.out("compacted revision " + revision + "\n");
     }
 
-    private void moveLeader(CommandFlags flags, GlobalFlags settings) {
+    private void moveLeader() {
         long to =
                 CommandFlags.parseMemberId(
                         flags.onlyArgument("move-leader command needs 1 argument"));
@@ -271,28 +247,22 @@ public final class CommandRunner {
         if (!List.of("simple", "json", "protobuf").contains(format)) {
             throw new CommandException(format + " not supported as output format");
         }
-        try (Client client = connect(settings)) {
-            long from = new EndpointCommands(client, settings.endpoints(), console).moveLeader(to);
-            console.out(
-                    switch (format) {
-                        case "json" -> "{}\n";
-                        case "protobuf" -> "";
-                        default -> "Leadership transferred from %x to %x\n".formatted(from, to);
-                    });
-        }
+        long from = new EndpointCommands(client(), settings.endpoints(), console).moveLeader(to);
+        console.out(
+                switch (format) {
+                    case "json" -> "{}\n";
+                    case "protobuf" -> "";
+                    default -> "Leadership transferred from %x to %x\n".formatted(from, to);
+                });
     }
 
-    private static void alarm(
-            String command, CommandFlags flags, GlobalFlags settings, ResultPrinter printer) {
+    private void alarm() {
         flags.requireArguments(0, "alarm " + command + " command accepts no arguments");
-        try (Client client = connect(settings)) {
-            Maintenance maintenance = client.maintenance();
-            printer.alarms(command.equals("disarm") ? maintenance.disarm() : maintenance.alarms());
-        }
+        Maintenance maintenance = client().maintenance();
+        printer.alarms(command.equals("disarm") ? maintenance.disarm() : maintenance.alarms());
     }
 
-    private static void downgrade(
-            String command, CommandFlags flags, GlobalFlags settings, ResultPrinter printer) {
+    private void downgrade() {
         Maintenance.Downgrade action =
                 Maintenance.Downgrade.valueOf(command.toUpperCase(Locale.ROOT));
         List<String> arguments = flags.arguments();
@@ -304,44 +274,40 @@ public final class CommandRunner {
         if (expectedArguments == 1 && target.isEmpty()) {
             throw new CommandException("TARGET_VERSION not provided");
         }
-        try (Client client = connect(settings)) {
-            printer.downgrade(
-                    command, client.maintenance().downgrade(action, ByteText.decode(target)));
-        }
+        printer.downgrade(
+                command, client().maintenance().downgrade(action, ByteText.decode(target)));
     }
 
-    private int runEndpointCommand(
-            String command, CommandFlags flags, GlobalFlags settings, ResultPrinter printer) {
-        GlobalFlags all = flags.isEnabled("--cluster") ? withClusterEndpoints(settings) : settings;
-        try (Client client = connect(all)) {
-            EndpointCommands commands = new EndpointCommands(client, all.endpoints(), console);
+    /** Returns whether every endpoint succeeded. */
+    private boolean runEndpointCommand() {
+        List<String> endpoints =
+                flags.isEnabled("--cluster") ? clusterEndpoints() : settings.endpoints();
+        try (Client all = connect(endpoints)) {
+            EndpointCommands commands = new EndpointCommands(all, endpoints, console);
             switch (command) {
                 case "defrag" -> {
-                    return commands.defragment() ? EXIT_SUCCESS : EXIT_FAILURE;
-                }
-                case "hashkv" -> {
-                    commands.hashKv(printer, flags.number("--rev"));
-                    return EXIT_SUCCESS;
+                    return commands.defragment();
                 }
                 case "status" -> {
-                    return commands.status(printer) ? EXIT_SUCCESS : EXIT_FAILURE;
+                    return commands.status(printer);
                 }
-                default -> {}
+                case "hashkv" -> commands.hashKv(printer, flags.number("--rev"));
+                default -> {
+                    if (!commands.health(printer)) {
+                        throw new CommandException("unhealthy cluster");
+                    }
+                }
             }
-            if (!commands.health(printer)) {
-                throw new CommandException("unhealthy cluster");
-            }
-            return EXIT_SUCCESS;
+            return true;
         }
     }
 
-    private GlobalFlags withClusterEndpoints(GlobalFlags settings) {
-        try (Client client = connect(settings)) {
-            List<String> urls =
-                    client.members().members().stream()
-                            .flatMap(member -> member.clientUrls().stream())
-                            .toList();
-            return settings.withEndpoints(urls);
+    private List<String> clusterEndpoints() {
+        try {
+            return client().members().members().stream()
+                    .flatMap(member -> member.clientUrls().stream())
+                    .toList();
+
         } catch (CallException failure) {
             throw new CommandException(
                     "failed to fetch endpoints from etcd cluster member list: "
@@ -349,21 +315,26 @@ public final class CommandRunner {
         }
     }
 
+    /** Connects on first use, so that a command can check its arguments before. */
+    private Client client() {
+        if (client == null) {
+            client = connect(settings.endpoints());
+        }
+        return client;
+    }
+
     /**
      * Connects without sessions. For a command that writes once, a session would triple the log
      * entries, and {@code check perf} must send the same load as etcdctl's.
      */
-    private static Client connect(GlobalFlags settings) {
+    private Client connect(List<String> endpoints) {
         Client.Builder builder =
-                GlobalFlags.clientBuilder(settings.endpoints(), settings.tls())
+                GlobalFlags.clientBuilder(endpoints, settings.tls())
                         .connectTimeout(settings.dialTimeout())
                         .timeout(settings.commandTimeout())
                         .sessions(false);
-        GlobalFlags.Login user = settings.user();
-        if (user != null) {
-            builder.user(
-                    ByteText.decode(user.name()),
-                    ByteText.decode(Objects.requireNonNullElse(user.password(), "")));
+        if (login != null) {
+            login.applyTo(builder);
         }
         if (!settings.token().isEmpty()) {
             builder.token(settings.token());
@@ -372,7 +343,7 @@ public final class CommandRunner {
     }
 
     private void printFailure(CallException failure) {
-        String noLeader = currentFlags == null ? null : LeaderProbe.explain(failure, currentFlags);
+        String noLeader = LeaderProbe.explain(failure, settings);
         String message = ByteText.of(String.valueOf(failure.getMessage()));
         String reason = EtcdctlErrors.format(failure);
         if (noLeader != null) {

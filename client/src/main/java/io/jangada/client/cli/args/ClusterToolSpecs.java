@@ -1,7 +1,6 @@
 package io.jangada.client.cli.args;
 
 import static io.jangada.client.cli.args.CommandSpecs.NAME;
-import static io.jangada.client.cli.args.CommandSpecs.command;
 
 /**
  * Defines the flags and help of the {@code make-mirror}, {@code downgrade} and {@code check}
@@ -10,9 +9,9 @@ import static io.jangada.client.cli.args.CommandSpecs.command;
 final class ClusterToolSpecs {
     private ClusterToolSpecs() {}
 
-    static CommandDefinition makeMirror() {
+    static void addMakeMirror(CommandDefinition root) {
         CommandDefinition mirror =
-                command(
+                root.addCommand(
                         "make-mirror",
                         "<destination>",
                         "Mirrors keys to another cluster until interrupted.",
@@ -61,64 +60,55 @@ final class ClusterToolSpecs {
                 "--dest-insecure-transport",
                 "Allow plaintext to a destination without a scheme. With =false, use TLS"
                         + " (default: true).");
-        return mirror.addExamples(
+        mirror.addExamples(
                 NAME + " make-mirror 10.0.1.1:2379",
                 NAME + " make-mirror --prefix app/ --dest-prefix copy/ 10.0.1.1:2379");
     }
 
-    static CommandDefinition downgrade() {
-        return command(
+    static void addDowngrade(CommandDefinition root) {
+        CommandDefinition downgrade =
+                root.addCommand(
                         "downgrade",
                         "validate|enable|cancel",
                         "Prepares an etcd cluster for an older version.",
                         "Jangada does not support this, because it cannot read data written"
                                 + " by a newer version. Restore a backup taken before the"
-                                + " upgrade instead.")
-                .addSubcommand(command("downgrade cancel", "", "Cancels a downgrade in progress."))
-                .addSubcommand(
-                        command(
-                                "downgrade enable",
-                                "<version>",
-                                "Starts a downgrade to the given version."))
-                .addSubcommand(
-                        command(
-                                "downgrade validate",
-                                "<version>",
-                                "Checks that the cluster can be downgraded to a version."))
-                .addExamples(
-                        NAME + " downgrade validate 3.5",
-                        NAME + " downgrade enable 3.5",
-                        NAME + " downgrade cancel");
+                                + " upgrade instead.");
+        downgrade.addCommand("cancel", "", "Cancels a downgrade in progress.");
+        downgrade.addCommand("enable", "<version>", "Starts a downgrade to the given version.");
+        downgrade.addCommand(
+                "validate", "<version>", "Checks that the cluster can be downgraded to a version.");
+        downgrade.addExamples(
+                NAME + " downgrade validate 3.5",
+                NAME + " downgrade enable 3.5",
+                NAME + " downgrade cancel");
     }
 
-    static CommandDefinition check() {
-        return command("check", "perf|datascale", "Tests the cluster under a write load.")
-                .addSubcommand(
-                        withLoadFlags(
-                                command(
-                                        "check datascale",
-                                        "",
-                                        "Measures how much memory a number of keys takes.",
-                                        "Writes the keys, reads the memory use of the first"
-                                                + " endpoint, and deletes the keys.",
-                                        "Load s writes 10,000 keys, m 100,000, l 1,000,000"
-                                                + " and xl 3,000,000, of 1 KiB each.")))
-                .addSubcommand(
-                        withLoadFlags(
-                                command(
-                                        "check perf",
-                                        "",
-                                        "Checks that the cluster sustains a write rate.",
-                                        "Writes keys for one minute, deletes them, and"
-                                                + " prints PASS or FAIL for throughput and"
-                                                + " latency.",
-                                        "Load s is 150 writes per second, m 1,000, l 8,000"
-                                                + " and xl 15,000.")))
-                .addExamples(
-                        NAME + " check perf --load m", NAME + " check datascale --auto-compact");
+    static void addCheck(CommandDefinition root) {
+        CommandDefinition check =
+                root.addCommand("check", "perf|datascale", "Tests the cluster under a write load.");
+        addLoadFlags(
+                check.addCommand(
+                        "datascale",
+                        "",
+                        "Measures how much memory a number of keys takes.",
+                        "Writes the keys, reads the memory use of the first"
+                                + " endpoint, and deletes the keys.",
+                        "Load s writes 10,000 keys, m 100,000, l 1,000,000"
+                                + " and xl 3,000,000, of 1 KiB each."));
+        addLoadFlags(
+                check.addCommand(
+                        "perf",
+                        "",
+                        "Checks that the cluster sustains a write rate.",
+                        "Writes keys for one minute, deletes them, and"
+                                + " prints PASS or FAIL for throughput and"
+                                + " latency.",
+                        "Load s is 150 writes per second, m 1,000, l 8,000 and xl 15,000."));
+        check.addExamples(NAME + " check perf --load m", NAME + " check datascale --auto-compact");
     }
 
-    private static CommandDefinition withLoadFlags(CommandDefinition check) {
+    private static void addLoadFlags(CommandDefinition check) {
         check.addString("--load", "Use the load s, m, l or xl (default: s).", "<load>");
         check.addString(
                 "--prefix",
@@ -129,6 +119,5 @@ final class ClusterToolSpecs {
                 "<text>");
         check.addBoolean("--auto-compact", "Compact the history of all keys afterwards.");
         check.addBoolean("--auto-defrag", "Defragment each endpoint afterwards.");
-        return check;
     }
 }

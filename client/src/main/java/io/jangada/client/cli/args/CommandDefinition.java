@@ -11,30 +11,40 @@ import java.util.List;
  * One command with its flags, subcommands and help texts. A command without subcommands accepts any
  * number of positional arguments. {@link CommandSpecs} fills it, and others only read it. A group's
  * flags apply to all commands below it.
+ *
+ * @param path the words that run the command, from the program's name on
  */
-final class CommandDefinition {
-    private final String name;
-    private final String synopsis;
-    private final List<String> description;
-    private final List<String> aliases = new ArrayList<>();
-    private final List<String> examples = new ArrayList<>();
-    private final List<FlagDefinition> flags = new ArrayList<>();
-    private final List<String> launcherCommands = new ArrayList<>();
-    private final List<CommandDefinition> subcommands = new ArrayList<>();
+record CommandDefinition(
+        String path,
+        String synopsis,
+        List<String> description,
+        List<String> aliases,
+        List<String> examples,
+        List<FlagDefinition> flags,
+        List<String> launcherCommands,
+        List<CommandDefinition> subcommands) {
+    CommandDefinition(String path, String usage, String... description) {
+        this(
+                path,
+                path + " " + usage,
+                List.of(description),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>());
+    }
 
-    CommandDefinition(String name, String synopsis, List<String> description) {
-        this.name = name;
-        this.synopsis = synopsis;
-        this.description = description;
+    String name() {
+        return path.substring(path.lastIndexOf(' ') + 1);
     }
 
     void addAlias(String alias) {
         aliases.add(alias);
     }
 
-    CommandDefinition addExamples(String... lines) {
+    void addExamples(String... lines) {
         examples.addAll(List.of(lines));
-        return this;
     }
 
     void addFlag(FlagDefinition flag) {
@@ -54,13 +64,14 @@ final class CommandDefinition {
         launcherCommands.addAll(List.of(names));
     }
 
-    CommandDefinition addSubcommand(CommandDefinition subcommand) {
-        subcommands.add(subcommand);
-        return this;
+    /** Adds a subcommand and returns it. The help lists subcommands in this order. */
+    CommandDefinition addCommand(String name, String arguments, String... help) {
+        subcommands.add(new CommandDefinition(path + " " + name, "[flags] " + arguments, help));
+        return subcommands.getLast();
     }
 
     boolean isNamed(String word) {
-        return name.equals(word) || aliases.contains(word);
+        return name().equals(word) || aliases.contains(word);
     }
 
     boolean isGroup() {
@@ -74,7 +85,7 @@ final class CommandDefinition {
             if (each.isNamed(word)) {
                 return each;
             }
-            if (each.name.startsWith(word)) {
+            if (each.name().startsWith(word)) {
                 matches.add(each);
             }
         }
@@ -82,37 +93,5 @@ final class CommandDefinition {
                 matches.size() == 1
                         && launcherCommands.stream().noneMatch(other -> other.startsWith(word));
         return isUnique ? matches.getFirst() : null;
-    }
-
-    String name() {
-        return name;
-    }
-
-    String synopsis() {
-        return synopsis;
-    }
-
-    List<String> description() {
-        return description;
-    }
-
-    List<String> aliases() {
-        return aliases;
-    }
-
-    List<String> examples() {
-        return examples;
-    }
-
-    List<FlagDefinition> flags() {
-        return flags;
-    }
-
-    List<String> launcherCommands() {
-        return launcherCommands;
-    }
-
-    List<CommandDefinition> subcommands() {
-        return subcommands;
     }
 }

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Parses a command line against {@link CommandSpecs}, with etcdctl's syntax and errors. It first
@@ -20,6 +21,7 @@ import java.util.Map;
  */
 public final class CommandParser {
     private static final String END_OF_FLAGS = "--";
+    private static final CommandDefinition ROOT = CommandSpecs.root();
 
     private final List<String> words = new ArrayList<>();
     private final Map<String, FlagDefinition> knownFlags = new HashMap<>();
@@ -44,7 +46,7 @@ public final class CommandParser {
      * @throws CommandException on a syntax error
      */
     public static CommandFlags parse(List<String> arguments) {
-        return new CommandParser(CommandSpecs.root(), arguments).read();
+        return new CommandParser(ROOT, arguments).read();
     }
 
     /**
@@ -53,7 +55,7 @@ public final class CommandParser {
      * @throws CommandException on a syntax error
      */
     public static CommandFlags parseEmbedded(String name, List<String> arguments) {
-        return new CommandParser(CommandSpecs.embeddedCommand(name), arguments).read();
+        return new CommandParser(Objects.requireNonNull(ROOT.subcommand(name)), arguments).read();
     }
 
     private CommandFlags read() {
@@ -152,7 +154,12 @@ public final class CommandParser {
 
     private String readPositional(String argument) {
         if (command.isGroup()) {
-            noteUnknown("unknown command " + ByteText.quote(argument) + " for \"" + path() + "\"");
+            noteUnknown(
+                    "unknown command "
+                            + ByteText.quote(argument)
+                            + " for \""
+                            + command.path()
+                            + "\"");
         }
         return argument;
     }
@@ -235,10 +242,8 @@ public final class CommandParser {
 
     private CommandException syntaxError(String message) {
         return new CommandException(
-                isWholeLine ? message + "\nRun '" + path() + " --help' for usage." : message);
-    }
-
-    private String path() {
-        return (CommandSpecs.NAME + " " + String.join(" ", words)).strip();
+                isWholeLine
+                        ? message + "\nRun '" + command.path() + " --help' for usage."
+                        : message);
     }
 }

@@ -1,7 +1,6 @@
 package io.jangada.client.cli.args;
 
 import io.jangada.client.cli.args.FlagDefinition.ValueType;
-import io.jangada.client.cli.text.CommandException;
 
 import java.util.List;
 
@@ -21,37 +20,33 @@ public final class CommandSpecs {
     static CommandDefinition root() {
         CommandDefinition root =
                 new CommandDefinition(
-                                NAME,
-                                NAME + " <command> [flags] ",
-                                List.of("Sends requests to a cluster that speaks the etcd v3 API."))
-                        .addSubcommand(get())
-                        .addSubcommand(put())
-                        .addSubcommand(del())
-                        .addSubcommand(txn())
-                        .addSubcommand(compaction())
-                        .addSubcommand(alarm())
-                        .addSubcommand(AuthCommandSpecs.auth())
-                        .addSubcommand(ClusterToolSpecs.check())
-                        .addSubcommand(
-                                command(
-                                                "completion",
-                                                "<bash|zsh>",
-                                                "Prints a shell completion script.")
-                                        .addExamples(". <(" + NAME + " completion bash)"))
-                        .addSubcommand(defrag())
-                        .addSubcommand(ClusterToolSpecs.downgrade())
-                        .addSubcommand(elect())
-                        .addSubcommand(endpoint())
-                        .addSubcommand(lease())
-                        .addSubcommand(lock())
-                        .addSubcommand(ClusterToolSpecs.makeMirror())
-                        .addSubcommand(member())
-                        .addSubcommand(moveLeader())
-                        .addSubcommand(AuthCommandSpecs.role())
-                        .addSubcommand(snapshot())
-                        .addSubcommand(AuthCommandSpecs.user())
-                        .addSubcommand(command("version", "", "Prints the version."))
-                        .addSubcommand(watch());
+                        NAME,
+                        "<command> [flags] ",
+                        "Sends requests to a cluster that speaks the etcd v3 API.");
+        addGet(root);
+        addPut(root);
+        addDel(root);
+        addTxn(root);
+        addCompaction(root);
+        addAlarm(root);
+        AuthCommandSpecs.addAuth(root);
+        ClusterToolSpecs.addCheck(root);
+        root.addCommand("completion", "<bash|zsh>", "Prints a shell completion script.")
+                .addExamples(". <(" + NAME + " completion bash)");
+        addDefrag(root);
+        ClusterToolSpecs.addDowngrade(root);
+        addElect(root);
+        addEndpoint(root);
+        addLease(root);
+        addLock(root);
+        ClusterToolSpecs.addMakeMirror(root);
+        addMember(root);
+        addMoveLeader(root);
+        AuthCommandSpecs.addRole(root);
+        addSnapshot(root);
+        AuthCommandSpecs.addUser(root);
+        root.addCommand("version", "", "Prints the version.");
+        addWatch(root);
         addGlobalFlags(root);
         CompatibilityFlags.addTo(root);
         root.addExamples(
@@ -61,17 +56,6 @@ public final class CommandSpecs {
                 NAME + " --endpoints 127.0.0.1:2379,127.0.0.1:22379 endpoint status -w table",
                 NAME + " get --help");
         return root;
-    }
-
-    /** Defines one command that may appear on a line of {@code txn} or {@code watch -i}. */
-    static CommandDefinition embeddedCommand(String name) {
-        return switch (name) {
-            case "get" -> get();
-            case "put" -> put();
-            case "del" -> del();
-            case "watch" -> watch();
-            default -> throw new CommandException(name);
-        };
     }
 
     private static void addGlobalFlags(CommandDefinition root) {
@@ -87,7 +71,7 @@ public final class CommandSpecs {
                 "<time>");
         root.addString(
                 "--command-timeout",
-                "Give up on a request, including its retries, after this time (default:" + " 5s).",
+                "Give up on a request, including its retries, after this time (default: 5s).",
                 "<time>");
         root.addFlag(
                 stringFlag(
@@ -120,9 +104,9 @@ public final class CommandSpecs {
         root.addFlag(booleanFlag(HELP_FLAG, "Print this help.").withShortName("-h"));
     }
 
-    private static CommandDefinition get() {
+    private static void addGet(CommandDefinition root) {
         CommandDefinition get =
-                command(
+                root.addCommand(
                         "get",
                         "<key> [range_end]",
                         "Reads a key, or the keys in [key, range_end).");
@@ -162,31 +146,31 @@ public final class CommandSpecs {
                 "Return only keys last modified at or before this revision (default: no"
                         + " bound).",
                 "<n>");
-        return get.addExamples(
+        get.addExamples(
                 NAME + " get greeting",
                 NAME + " get --prefix user/ --limit 10",
                 NAME + " get a m                 # from a up to, but not including, m",
                 NAME + " get greeting --rev 5 -w json");
     }
 
-    private static CommandDefinition put() {
-        CommandDefinition put = command("put", "<key> [value]", "Writes a value to a key.");
+    private static void addPut(CommandDefinition root) {
+        CommandDefinition put = root.addCommand("put", "<key> [value]", "Writes a value to a key.");
         put.addString(
                 "--lease",
-                "Attach the key to the lease with this hexadecimal ID (default: 0, no" + " lease).",
+                "Attach the key to the lease with this hexadecimal ID (default: 0, no lease).",
                 "<id>");
         put.addBoolean("--prev-kv", "Print the previous key and value.");
         put.addBoolean("--ignore-value", "Keep the key's current value.");
         put.addBoolean("--ignore-lease", "Keep the key's current lease.");
-        return put.addExamples(
+        put.addExamples(
                 NAME + " put greeting hello",
                 NAME + " put picture < picture.png  # the value from standard input",
                 NAME + " put -- greeting --hello    # a value that starts with a dash");
     }
 
-    private static CommandDefinition del() {
+    private static void addDel(CommandDefinition root) {
         CommandDefinition del =
-                command(
+                root.addCommand(
                         "del",
                         "<key> [range_end]",
                         "Deletes a key, or the keys in [key, range_end).");
@@ -194,15 +178,15 @@ public final class CommandSpecs {
         del.addBoolean("--from-key", "Delete all keys from the given key on, in byte order.");
         del.addBoolean("--prev-kv", "Print the deleted keys and values.");
         del.addBoolean("--range", "Delete [key, range_end) without the 2-second safety delay.");
-        return del.addExamples(
+        del.addExamples(
                 NAME + " del greeting",
                 NAME + " del --prefix user/ --prev-kv",
                 NAME + " del a m --range");
     }
 
-    private static CommandDefinition txn() {
+    private static void addTxn(CommandDefinition root) {
         CommandDefinition txn =
-                command(
+                root.addCommand(
                         "txn",
                         "",
                         "Runs a transaction that it reads from standard input.",
@@ -213,83 +197,69 @@ public final class CommandSpecs {
                             + " mod, create, version or lease, and its operator is =, !=, > or <. A"
                             + " request is a get, put or del command.");
         txn.addFlag(interactiveFlag("Print a prompt before each list."));
-        return txn.addExamples(
+        txn.addExamples(
                 NAME + " txn --interactive",
                 "printf 'create(\"k\") = \"0\"\\n\\nput k first\\n\\nget k\\n\\n' | "
                         + NAME
                         + " txn");
     }
 
-    private static CommandDefinition compaction() {
+    private static void addCompaction(CommandDefinition root) {
         CommandDefinition compaction =
-                command("compaction", "<revision>", "Compacts the key history before a revision.");
+                root.addCommand(
+                        "compaction", "<revision>", "Compacts the key history before a revision.");
         compaction.addAlias("compact");
         compaction.addBoolean(
                 "--physical", "Wait until the compacted history has been removed from storage.");
-        return compaction.addExamples(NAME + " compaction 1234");
+        compaction.addExamples(NAME + " compaction 1234");
     }
 
-    private static CommandDefinition endpoint() {
+    private static void addEndpoint(CommandDefinition root) {
         CommandDefinition endpoint =
-                command("endpoint", "status|health|hashkv", "Inspects each endpoint.");
+                root.addCommand("endpoint", "status|health|hashkv", "Inspects each endpoint.");
+        endpoint.addBoolean("--cluster", "Use the endpoints of all cluster members.");
         CommandDefinition hashKv =
-                command("endpoint hashkv", "", "Prints a hash of each endpoint's key history.");
+                endpoint.addCommand("hashkv", "", "Prints a hash of each endpoint's key history.");
         hashKv.addString(
                 "--rev",
                 "Hash the history up to this revision (default: the latest).",
                 "<revision>");
-        endpoint.addBoolean("--cluster", "Use the endpoints of all cluster members.");
-        return endpoint.addSubcommand(hashKv)
-                .addSubcommand(
-                        command(
-                                "endpoint health",
-                                "",
-                                "Checks that each endpoint serves reads and has no alarm."))
-                .addSubcommand(
-                        command(
-                                "endpoint status",
-                                "",
-                                "Prints each endpoint's versions, size and Raft state."))
-                .addExamples(
-                        NAME + " endpoint status -w table", NAME + " endpoint health --cluster");
+        endpoint.addCommand(
+                "health", "", "Checks that each endpoint serves reads and has no alarm.");
+        endpoint.addCommand("status", "", "Prints each endpoint's versions, size and Raft state.");
+        endpoint.addExamples(
+                NAME + " endpoint status -w table", NAME + " endpoint health --cluster");
     }
 
-    private static CommandDefinition lease() {
+    private static void addLease(CommandDefinition root) {
         CommandDefinition lease =
-                command(
+                root.addCommand(
                         "lease",
                         "grant|revoke|timetolive|list|keep-alive",
                         "Manages leases, which delete their keys unless renewed.");
+        lease.addCommand("grant", "<seconds>", "Creates a lease with a TTL in seconds.");
+        CommandDefinition keepAlive =
+                lease.addCommand("keep-alive", "<id>", "Keeps renewing a lease until interrupted.");
+        keepAlive.addBoolean("--once", "Renew the lease once and exit.");
+        lease.addCommand("list", "", "Lists all leases.");
+        lease.addCommand("revoke", "<id>", "Revokes a lease and deletes its keys.");
         CommandDefinition timeToLive =
-                command(
-                        "lease timetolive",
+                lease.addCommand(
+                        "timetolive",
                         "<id>",
                         "Prints the remaining time to live (TTL) of a lease.");
         timeToLive.addBoolean("--keys", "Also print the keys attached to the lease.");
-        CommandDefinition keepAlive =
-                command("lease keep-alive", "<id>", "Keeps renewing a lease until interrupted.");
-        keepAlive.addBoolean("--once", "Renew the lease once and exit.");
-        return lease.addSubcommand(
-                        command(
-                                "lease grant",
-                                "<seconds>",
-                                "Creates a lease with a TTL in seconds."))
-                .addSubcommand(keepAlive)
-                .addSubcommand(command("lease list", "", "Lists all leases."))
-                .addSubcommand(
-                        command("lease revoke", "<id>", "Revokes a lease and deletes its keys."))
-                .addSubcommand(timeToLive)
-                .addExamples(
-                        NAME + " lease grant 60",
-                        NAME + " put --lease=694d5765fc71500b worker/1 here",
-                        NAME + " lease keep-alive 694d5765fc71500b",
-                        NAME + " lease timetolive 694d5765fc71500b --keys",
-                        NAME + " lease revoke 694d5765fc71500b");
+        lease.addExamples(
+                NAME + " lease grant 60",
+                NAME + " put --lease=694d5765fc71500b worker/1 here",
+                NAME + " lease keep-alive 694d5765fc71500b",
+                NAME + " lease timetolive 694d5765fc71500b --keys",
+                NAME + " lease revoke 694d5765fc71500b");
     }
 
-    private static CommandDefinition lock() {
+    private static void addLock(CommandDefinition root) {
         CommandDefinition lock =
-                command(
+                root.addCommand(
                         "lock",
                         "<name> [-- <program> [arguments]]",
                         "Acquires a named lock and holds it until interrupted.",
@@ -300,12 +270,12 @@ public final class CommandSpecs {
                 "Release the lock this many seconds after its holder stops renewing it"
                         + " (default: 10).",
                 "<n>");
-        return lock.addExamples(NAME + " lock reports -- ./write-reports --all");
+        lock.addExamples(NAME + " lock reports -- ./write-reports --all");
     }
 
-    private static CommandDefinition elect() {
+    private static void addElect(CommandDefinition root) {
         CommandDefinition elect =
-                command(
+                root.addCommand(
                         "elect",
                         "<name> <proposal>",
                         "Campaigns in an election and leads until interrupted.");
@@ -317,31 +287,32 @@ public final class CommandSpecs {
         elect.addFlag(
                 booleanFlag("--listen", "Do not campaign; print the leader whenever it changes.")
                         .withShortName("-l"));
-        return elect.addExamples(NAME + " elect boss here:8080", NAME + " elect -l boss");
+        elect.addExamples(NAME + " elect boss here:8080", NAME + " elect -l boss");
     }
 
-    private static CommandDefinition alarm() {
-        return command("alarm", "list|disarm", "Manages alarms, such as NOSPACE.")
-                .addSubcommand(command("alarm disarm", "", "Clears all alarms."))
-                .addSubcommand(command("alarm list", "", "Lists the active alarms."))
-                .addExamples(NAME + " alarm list");
+    private static void addAlarm(CommandDefinition root) {
+        CommandDefinition alarm =
+                root.addCommand("alarm", "list|disarm", "Manages alarms, such as NOSPACE.");
+        alarm.addCommand("disarm", "", "Clears all alarms.");
+        alarm.addCommand("list", "", "Lists the active alarms.");
+        alarm.addExamples(NAME + " alarm list");
     }
 
-    private static CommandDefinition defrag() {
+    private static void addDefrag(CommandDefinition root) {
         CommandDefinition defrag =
-                command(
+                root.addCommand(
                         "defrag",
                         "",
                         "Defragments each endpoint to release unused space.",
                         "An etcd member serves no requests meanwhile; a Jangada member keeps"
                                 + " serving.");
         defrag.addBoolean("--cluster", "Defragment all cluster members.");
-        return defrag.addExamples(NAME + " defrag --cluster");
+        defrag.addExamples(NAME + " defrag --cluster");
     }
 
-    private static CommandDefinition watch() {
+    private static void addWatch(CommandDefinition root) {
         CommandDefinition watch =
-                command(
+                root.addCommand(
                         "watch",
                         "<key> [range_end] [-- <program> [arguments]]",
                         "Prints changes to a key or a range until interrupted.",
@@ -358,21 +329,21 @@ public final class CommandSpecs {
         watch.addFlag(
                 interactiveFlag(
                         "Read watch and progress commands from standard input, one per line."));
-        return watch.addExamples(
+        watch.addExamples(
                 NAME + " watch greeting",
                 NAME + " watch --prefix user/ --rev 5 -w json",
                 NAME + " watch greeting -- sh -c 'echo $ETCD_WATCH_VALUE'");
     }
 
-    private static CommandDefinition member() {
+    private static void addMember(CommandDefinition root) {
         CommandDefinition member =
-                command(
+                root.addCommand(
                         "member",
                         "list|add|remove|update|promote",
                         "Manages the members of the cluster.");
         CommandDefinition add =
-                command(
-                        "member add",
+                member.addCommand(
+                        "add",
                         "<name> --peer-urls=<url,...>",
                         "Adds a member and prints the settings to start it with.",
                         "The new member becomes a voter as soon as it has caught up.");
@@ -380,52 +351,44 @@ public final class CommandSpecs {
         add.addBoolean(
                 "--learner",
                 "Add the member as a learner, which does not vote until it is promoted.");
-        CommandDefinition list = command("member list", "", "Lists the members of the cluster.");
+        CommandDefinition list = member.addCommand("list", "", "Lists the members of the cluster.");
         list.addFlag(consistencyFlag());
+        member.addCommand("promote", "<id>", "Promotes a learner to a voter.");
+        member.addCommand(
+                "readmit",
+                "<id>",
+                "Re-admits a member whose data was wiped, rolled back or cloned.");
+        member.addCommand("remove", "<id>", "Removes a member, which then shuts down.");
         CommandDefinition update =
-                command(
-                        "member update",
+                member.addCommand(
+                        "update",
                         "<id> --peer-urls=<url,...>",
                         "Changes the peer URLs of a member.");
         update.addFlag(peerUrlsFlag());
-        return member.addSubcommand(add)
-                .addSubcommand(list)
-                .addSubcommand(command("member promote", "<id>", "Promotes a learner to a voter."))
-                .addSubcommand(
-                        command(
-                                "member readmit",
-                                "<id>",
-                                "Re-admits a member whose data was wiped, rolled back or"
-                                        + " cloned."))
-                .addSubcommand(
-                        command(
-                                "member remove",
-                                "<id>",
-                                "Removes a member, which then shuts down."))
-                .addSubcommand(update)
-                .addExamples(
-                        NAME + " member list -w table",
-                        NAME + " member add d --peer-urls=http://10.0.0.4:2380",
-                        NAME + " member update 8e9e05c52164694d --peer-urls=http://10.0.0.5:2380",
-                        NAME + " member promote 8e9e05c52164694d",
-                        NAME + " member remove 8e9e05c52164694d");
+        member.addExamples(
+                NAME + " member list -w table",
+                NAME + " member add d --peer-urls=http://10.0.0.4:2380",
+                NAME + " member update 8e9e05c52164694d --peer-urls=http://10.0.0.5:2380",
+                NAME + " member promote 8e9e05c52164694d",
+                NAME + " member remove 8e9e05c52164694d");
     }
 
-    private static CommandDefinition moveLeader() {
-        return command(
+    private static void addMoveLeader(CommandDefinition root) {
+        CommandDefinition moveLeader =
+                root.addCommand(
                         "move-leader",
                         "<id>",
                         "Transfers leadership to another member.",
-                        "The endpoints must include the current leader.")
-                .addExamples(
-                        NAME
-                                + " --endpoints 10.0.0.1:2379,10.0.0.2:2379 move-leader"
-                                + " 8e9e05c52164694d");
+                        "The endpoints must include the current leader.");
+        moveLeader.addExamples(
+                NAME
+                        + " --endpoints 10.0.0.1:2379,10.0.0.2:2379 move-leader"
+                        + " 8e9e05c52164694d");
     }
 
-    private static CommandDefinition snapshot() {
+    private static void addSnapshot(CommandDefinition root) {
         CommandDefinition snapshot =
-                command(
+                root.addCommand(
                         "snapshot",
                         "save|status|restore",
                         "Saves, inspects and restores backups.",
@@ -433,8 +396,8 @@ public final class CommandSpecs {
                         "For their flags, run: " + NAME + " snapshot restore --help");
         snapshot.addLauncherCommands("status", "restore");
         CommandDefinition save =
-                command(
-                        "snapshot save",
+                snapshot.addCommand(
+                        "save",
                         "<filename>",
                         "Saves a snapshot of one endpoint's store to a file.",
                         "There is no timeout unless --command-timeout is given.");
@@ -443,11 +406,10 @@ public final class CommandSpecs {
                 "Set the file format. etcd's tools can restore only etcd (default:"
                         + " the member's --backup-format).",
                 "<etcd|jangada>");
-        return snapshot.addSubcommand(save)
-                .addExamples(
-                        NAME + " --endpoints 10.0.0.1:2379 snapshot save backup.db",
-                        NAME + " snapshot status backup.db -w table",
-                        NAME + " snapshot restore backup.db --data-dir new.jangada");
+        snapshot.addExamples(
+                NAME + " --endpoints 10.0.0.1:2379 snapshot save backup.db",
+                NAME + " snapshot status backup.db -w table",
+                NAME + " snapshot restore backup.db --data-dir new.jangada");
     }
 
     private static FlagDefinition consistencyFlag() {
@@ -464,14 +426,6 @@ public final class CommandSpecs {
                 "Set the comma-separated URLs at which the other members reach this one"
                         + " (required).",
                 "<url,...>");
-    }
-
-    /** Creates the command whose words are {@code path}. */
-    static CommandDefinition command(String path, String synopsis, String... description) {
-        return new CommandDefinition(
-                path.substring(path.lastIndexOf(' ') + 1),
-                NAME + " " + path + " [flags] " + synopsis,
-                List.of(description));
     }
 
     private static FlagDefinition booleanFlag(String name, String description) {

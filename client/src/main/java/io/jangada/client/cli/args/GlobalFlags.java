@@ -103,6 +103,14 @@ public record GlobalFlags(
                 !booleanFlag("insecure-transport", true, flags, environment));
     }
 
+    /**
+     * Returns the user with a password, prompting for one. A token replaces the user, as in
+     * etcdctl.
+     */
+    public @Nullable Login login(CommandConsole console) {
+        return user == null || !token.isEmpty() ? null : user.promptForPassword(console);
+    }
+
     /** Returns a client builder for these endpoints, with the TLS options applied. */
     public static Client.Builder clientBuilder(List<String> endpoints, ClientTlsConfig tls) {
         Client.Builder builder = Client.builder().endpoints(endpoints);
@@ -125,38 +133,6 @@ public record GlobalFlags(
         return text.isEmpty() ? null : Path.of(ByteText.decode(text));
     }
 
-    /** Returns a copy with other endpoints. */
-    public GlobalFlags withEndpoints(List<String> others) {
-        return new GlobalFlags(
-                others,
-                user,
-                token,
-                tls,
-                dialTimeout,
-                commandTimeout,
-                commandTimeoutSet,
-                format,
-                hex);
-    }
-
-    /**
-     * Returns a copy with the user's password, prompting for it if none was given. A token replaces
-     * the user, as in etcdctl.
-     */
-    public GlobalFlags promptForPassword(CommandConsole console) {
-        Login login = user == null || !token.isEmpty() ? null : user.promptForPassword(console);
-        return new GlobalFlags(
-                endpoints,
-                login,
-                token,
-                tls,
-                dialTimeout,
-                commandTimeout,
-                commandTimeoutSet,
-                format,
-                hex);
-    }
-
     /**
      * A user name and password.
      *
@@ -172,6 +148,10 @@ public record GlobalFlags(
                 return new Login(user, password.isEmpty() ? null : password);
             }
             return new Login(user.substring(0, colon), user.substring(colon + 1));
+        }
+
+        public void applyTo(Client.Builder builder) {
+            builder.user(ByteText.decode(name), ByteText.decode(password == null ? "" : password));
         }
 
         public Login promptForPassword(CommandConsole console) {
@@ -221,11 +201,6 @@ public record GlobalFlags(
 
     private static CommandException invalidDuration(String flag, String text, String reason) {
         return new CommandException(
-                "invalid argument "
-                        + ByteText.quote(text)
-                        + " for \"--"
-                        + flag
-                        + "\" flag: time: "
-                        + reason);
+                CommandFlags.invalidArgumentMessage(text, "--" + flag, "time: " + reason));
     }
 }

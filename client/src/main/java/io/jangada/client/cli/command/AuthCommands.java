@@ -2,8 +2,6 @@ package io.jangada.client.cli.command;
 
 import static io.jangada.client.cli.text.ByteText.decode;
 
-import com.google.protobuf.ByteString;
-
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.Permission;
@@ -226,17 +224,9 @@ public record AuthCommands(CommandFlags flags, ResultPrinter printer, CommandCon
         if (prefix && from) {
             throw new CommandException("--from-key and --prefix flags are mutually exclusive");
         }
-        ByteString key = ByteText.toByteString(keys.getFirst());
-        if (keys.size() > 1) {
-            if (prefix || from) {
-                throw new CommandException(
-                        "unexpected endkey argument with "
-                                + (prefix ? "--prefix" : "--from-key")
-                                + " flag");
-            }
-            return Range.between(key, ByteText.toByteString(keys.get(1)));
-        }
-        return prefix ? Range.prefix(key) : from ? Range.from(key) : Range.key(key);
+        String flag = prefix ? "--prefix" : "--from-key";
+        return KvArgumentParser.parseRange(
+                flags, keys, "unexpected endkey argument with " + flag + " flag");
     }
 
     private String name(String group, String command) {

@@ -48,15 +48,7 @@ public record CheckCommands(
 
     /** Returns whether the check passed. */
     public boolean run(String command) throws InterruptedException {
-        String load =
-                switch (flags.text("--load", "s")) {
-                    case "s", "small" -> "s";
-                    case "m", "medium" -> "m";
-                    case "l", "large" -> "l";
-                    case "xl", "xLarge" -> "xl";
-                    case String unknown ->
-                            throw new CommandException("unknown load option " + unknown);
-                };
+        Load load = Load.named(flags.text("--load", "s"));
         String prefix = flags.text("--prefix", "/etcdctl-check-" + command + "/");
         Operation.Get any = Operation.Get.of(Range.prefix(ByteText.toByteString(prefix))).limit(1);
         if (client.get(any).count() > 0) {
@@ -65,29 +57,31 @@ public record CheckCommands(
                             .formatted(ByteText.quote(prefix), CommandSpecs.NAME, prefix));
         }
         return command.equals("perf")
-                ? checkPerf(perfLoad(load, ByteText.toByteString(prefix)))
-                : checkDataScale(scaleLoad(load, ByteText.toByteString(prefix)));
+                ? checkPerf(load.perf(ByteText.toByteString(prefix)))
+                : checkDataScale(load.dataScale(ByteText.toByteString(prefix)));
     }
 
-    private static Plan perfLoad(String load, ByteString prefix) {
-        Duration minute = Duration.ofMinutes(1);
-        return switch (load) {
-            case "s" -> new Plan(prefix, 256, 1024, Long.MAX_VALUE, 50, 150, minute);
-            case "m" -> new Plan(prefix, 256, 1024, Long.MAX_VALUE, 200, 1000, minute);
-            case "l" -> new Plan(prefix, 256, 1024, Long.MAX_VALUE, 500, 8000, minute);
-            default -> new Plan(prefix, 256, 1024, Long.MAX_VALUE, 1000, 15_000, minute);
-        };
-    }
+    /** The sizes of {@code --load}: {@code perf} uses the rate, and {@code datascale} the keys. */
+    record Load(int clients, int perSecond, long keys) {
+        static Load named(String name) {
+            return switch (name) {
+                case "s", "small" -> new Load(50, 150, 10_000);
+                case "m", "medium" -> new Load(200, 1000, 100_000);
+                case "l", "large" -> new Load(500, 8000, 1_000_000);
+                case "xl", "xLarge" -> new Load(1000, 15_000, 3_000_000);
+                default -> throw new CommandException("unknown load option " + name);
+            };
+        }
 
-    static Plan scaleLoad(String load, ByteString prefix) {
-        Duration limit = Duration.ofMinutes(30);
-        int unlimitedRate = 1_000_000_000;
-        return switch (load) {
-            case "s" -> new Plan(prefix, 512, 512, 10_000, 50, unlimitedRate, limit);
-            case "m" -> new Plan(prefix, 512, 512, 100_000, 200, unlimitedRate, limit);
-            case "l" -> new Plan(prefix, 512, 512, 1_000_000, 500, unlimitedRate, limit);
-            default -> new Plan(prefix, 512, 512, 3_000_000, 1000, unlimitedRate, limit);
-        };
+        Plan perf(ByteString prefix) {
+            Duration minute = Duration.ofMinutes(1);
+            return new Plan(prefix, 256, 1024, Long.MAX_VALUE, clients, perSecond, minute);
+        }
+
+        Plan dataScale(ByteString prefix) {
+            int unlimitedRate = 1_000_000_000;
+            return new Plan(prefix, 512, 512, keys, clients, unlimitedRate, Duration.ofMinutes(30));
+        }
     }
 
     /** Passes if the cluster sustains the requested rate with low and steady latency. */

@@ -115,17 +115,23 @@ public final class KvArgumentParser {
     }
 
     private static Range parseRange(CommandFlags flags) {
-        List<String> arguments = flags.arguments();
-        ByteString key = ByteText.toByteString(arguments.getFirst());
+        return parseRange(
+                flags,
+                flags.arguments(),
+                "too many arguments, only accept one argument when `--prefix` or `--from-key` is"
+                        + " set");
+    }
+
+    /** Parses a key and an optional end. An end beside a range flag fails with {@code conflict}. */
+    static Range parseRange(CommandFlags flags, List<String> keys, String conflict) {
+        ByteString key = ByteText.toByteString(keys.getFirst());
         boolean prefix = flags.isEnabled("--prefix");
         boolean from = flags.isEnabled("--from-key");
-        if (arguments.size() > 1) {
+        if (keys.size() > 1) {
             if (prefix || from) {
-                throw new CommandException(
-                        "too many arguments, only accept one argument when `--prefix` or"
-                                + " `--from-key` is set");
+                throw new CommandException(conflict);
             }
-            return Range.between(key, ByteText.toByteString(arguments.get(1)));
+            return Range.between(key, ByteText.toByteString(keys.get(1)));
         }
         return prefix ? Range.prefix(key) : from ? Range.from(key) : Range.key(key);
     }

@@ -108,7 +108,7 @@ public record LockCommands(CommandFlags flags, ResultPrinter printer, CommandCon
     private static CommandException awaitLoss(CompletableFuture<CallException> lost, String message)
             throws InterruptedException {
         try {
-            CallException unused = lost.get();
+            lost.get();
         } catch (ExecutionException | CancellationException closed) {
             throw new InterruptedException("the lease was released during shutdown");
         }

@@ -41,7 +41,7 @@ record ShutdownHook(Thread hook) implements AutoCloseable {
     @Override
     public void close() {
         try {
-            boolean unused = Runtime.getRuntime().removeShutdownHook(hook);
+            Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException shuttingDown) {
             // Shutdown has begun, so the hook is already running.
         }

@@ -1,7 +1,5 @@
 package io.jangada.client.cli.command;
 
-import com.google.protobuf.ByteString;
-
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.client.BackupFormat;
 import io.jangada.client.CallException;
@@ -16,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -119,7 +118,7 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
                 FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             Client.Backup sink =
                     (blob, remaining) -> {
-                        write(channel, blob);
+                        blob.writeTo(Channels.newOutputStream(channel));
                         showProgress(progress, "saved", channel.position(), remaining);
                     };
             String version =
@@ -138,14 +137,6 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
                         + ByteText.formatSize(done)
                         + " of "
                         + ByteText.formatSize(done + remaining));
-    }
-
-    private static void write(FileChannel channel, ByteString blob) throws IOException {
-        for (ByteBuffer bytes : blob.asReadOnlyByteBufferList()) {
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-        }
     }
 
     /** Reads the file back and verifies the SHA-256 checksum at its end. */

@@ -1,5 +1,7 @@
 package io.jangada.client.cli.command;
 
+import com.google.protobuf.ByteString;
+
 import io.jangada.client.Compare;
 import io.jangada.client.Compare.Property;
 import io.jangada.client.Compare.Relation;
@@ -127,44 +129,30 @@ public record TxnScriptParser(CommandConsole console, boolean interactive) {
                     "malformed comparison: %s; got %s(%s) %s \"\""
                             .formatted(line, target, ByteText.quote(key), relation));
         }
-        return parseCompare(line, target, key, relation, operand);
+        ByteString bytes = ByteText.toByteString(key);
+        if (target.equals("val") || target.equals("value")) {
+            return new Compare.Value(
+                    bytes, parseRelation(line, relation), ByteText.toByteString(operand));
+        }
+        Property property = parseProperty(line, target);
+        long number =
+                CommandFlags.parseLong(
+                        operand,
+                        property == Property.LEASE ? 16 : 10,
+                        error -> "invalid txn compare request: " + line + " (" + error + ")");
+        return new Compare.Numeric(bytes, property, parseRelation(line, relation), number);
     }
 
-    private static Compare parseCompare(
-            String line, String target, String key, String relation, String operand) {
+    private static Property parseProperty(String line, String target) {
         return switch (target) {
-            case "val", "value" ->
-                    new Compare.Value(
-                            ByteText.toByteString(key),
-                            parseRelation(line, relation),
-                            ByteText.toByteString(operand));
-            case "ver", "version" ->
-                    parseNumericCompare(line, key, Property.VERSION, relation, operand, 10);
-            case "c", "create" ->
-                    parseNumericCompare(line, key, Property.CREATE_REVISION, relation, operand, 10);
-            case "m", "mod" ->
-                    parseNumericCompare(line, key, Property.MOD_REVISION, relation, operand, 10);
-            case "lease" -> parseNumericCompare(line, key, Property.LEASE, relation, operand, 16);
+            case "ver", "version" -> Property.VERSION;
+            case "c", "create" -> Property.CREATE_REVISION;
+            case "m", "mod" -> Property.MOD_REVISION;
+            case "lease" -> Property.LEASE;
             default ->
                     throw new CommandException(
                             "malformed comparison: " + line + " (unknown target " + target + ")");
         };
-    }
-
-    private static Compare parseNumericCompare(
-            String line,
-            String key,
-            Property property,
-            String relation,
-            String operand,
-            int radix) {
-        long number =
-                CommandFlags.parseLong(
-                        operand,
-                        radix,
-                        error -> "invalid txn compare request: " + line + " (" + error + ")");
-        return new Compare.Numeric(
-                ByteText.toByteString(key), property, parseRelation(line, relation), number);
     }
 
     private static Relation parseRelation(String line, String text) {

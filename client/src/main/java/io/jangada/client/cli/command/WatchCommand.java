@@ -42,18 +42,9 @@ public record WatchCommand(Watch watch, List<String> program) {
         if (keys.isEmpty() || keys.size() > 2) {
             throw new CommandException("bad number of arguments");
         }
-        boolean prefix = flags.isEnabled("--prefix");
-        if (prefix && keys.size() == 2) {
-            throw new CommandException("`range_end` and `--prefix` are mutually exclusive");
-        }
         Range range =
-                prefix
-                        ? Range.prefix(ByteText.toByteString(keys.getFirst()))
-                        : keys.size() == 2
-                                ? Range.between(
-                                        ByteText.toByteString(keys.getFirst()),
-                                        ByteText.toByteString(keys.getLast()))
-                                : Range.key(ByteText.toByteString(keys.getFirst()));
+                KvArgumentParser.parseRange(
+                        flags, keys, "`range_end` and `--prefix` are mutually exclusive");
         return new WatchCommand(
                 new Watch(
                         range,

@@ -13,7 +13,6 @@ import io.jangada.client.internal.ClientTlsConfig;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 
 /** Runs {@code make-mirror}, and periodically prints how many changes it has mirrored. */
 public record MirrorCommand(
@@ -29,9 +28,7 @@ public record MirrorCommand(
     public static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
 
     public void run(Client source) throws InterruptedException {
-        if (flags.arguments().size() != 1) {
-            throw new CommandException("make-mirror takes one destination argument");
-        }
+        flags.requireArguments(1, "make-mirror takes one destination argument");
         ClusterMirror.PrefixMapping prefixes = parsePrefixes();
         long operations = flags.number("--max-txn-ops");
         if (operations < 0 || operations > Integer.MAX_VALUE) {
@@ -44,12 +41,12 @@ public record MirrorCommand(
         try (Client client = connectToDestination()) {
             MirrorDestination destination =
                     new MirrorDestination(
-                            client, OutageWaiter.ofDestination(console), prefixes.to());
+                            client, new OutageWaiter(console, "--dest-"), prefixes.to());
             run(
                     new ClusterMirror(
                             source,
                             destination,
-                            new OutageWaiter(console),
+                            new OutageWaiter(console, "--"),
                             prefixes,
                             flags.number("--rev"),
                             operations == 0 ? DEFAULT_MAX_TXN_OPS : (int) operations));
@@ -121,10 +118,7 @@ public record MirrorCommand(
                 GlobalFlags.Login.of(
                         flags.text("--dest-user", ""), flags.text("--dest-password", ""));
         if (user != null) {
-            GlobalFlags.Login login = user.promptForPassword(console);
-            builder.user(
-                    ByteText.decode(login.name()),
-                    ByteText.decode(Objects.requireNonNullElse(login.password(), "")));
+            user.promptForPassword(console).applyTo(builder);
         }
         return builder.build();
     }

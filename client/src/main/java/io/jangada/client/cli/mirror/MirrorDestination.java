@@ -6,7 +6,6 @@ import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.Compare;
 import io.jangada.client.Operation;
-import io.jangada.client.Result;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandException;
 
@@ -84,7 +83,7 @@ final class MirrorDestination {
 
     private void fenceEarlierAttempts() {
         long lease = client.grantLease(BARRIER_TTL_SECONDS).id();
-        Result.Put unused = client.put(Operation.Put.of(barrier, ByteString.EMPTY).lease(lease));
+        client.put(Operation.Put.of(barrier, ByteString.EMPTY).lease(lease));
         barrier = newBarrierKey();
     }
 }

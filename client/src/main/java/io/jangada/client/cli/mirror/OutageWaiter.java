@@ -18,18 +18,12 @@ final class OutageWaiter {
     private final String tlsFlagPrefix;
     private boolean warned;
 
-    OutageWaiter(CommandConsole console) {
-        this(console, "--");
-    }
-
-    private OutageWaiter(CommandConsole console, String tlsFlagPrefix) {
+    /**
+     * Warnings name the cluster's TLS flags with {@code tlsFlagPrefix}, such as {@code --dest-}.
+     */
+    OutageWaiter(CommandConsole console, String tlsFlagPrefix) {
         this.console = console;
         this.tlsFlagPrefix = tlsFlagPrefix;
-    }
-
-    /** For the destination of {@code make-mirror}, whose TLS flags have other names. */
-    static OutageWaiter ofDestination(CommandConsole console) {
-        return new OutageWaiter(console, "--dest-");
     }
 
     /** Pauses before the next retry, or rethrows the failure if it is not transient. */

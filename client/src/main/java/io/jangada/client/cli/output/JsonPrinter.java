@@ -180,16 +180,8 @@ record JsonPrinter(CommandConsole console, boolean hex) implements ResultPrinter
         line(response(result.header()).list("perm", result.permissions(), JsonPrinter::permission));
     }
 
-    private static int number(Permission.Type type) {
-        return switch (type) {
-            case READ -> 0;
-            case WRITE -> 1;
-            case READWRITE -> 2;
-        };
-    }
-
     private static JsonObjectWriter permission(Permission permission) {
-        return object().number("permType", number(permission.type()))
+        return object().number("permType", ProtobufPrinter.wire(permission).getPermTypeValue())
                 .bytes("key", permission.range().key())
                 .bytes("range_end", permission.range().end());
     }

@@ -217,11 +217,7 @@ record ProtobufPrinter(CommandConsole console) implements ResultPrinter {
     private static Event toProto(Watch.Event event) {
         Event.Builder builder =
                 Event.newBuilder()
-                        .setType(
-                                switch (event.kind()) {
-                                    case PUT -> Event.EventType.PUT;
-                                    case DELETE -> Event.EventType.DELETE;
-                                })
+                        .setType(Event.EventType.valueOf(event.kind().name()))
                         .setKv(toProto(event.kv()));
         event.previous().ifPresent(kv -> builder.setPrevKv(toProto(kv)));
         return builder.build();
@@ -270,7 +266,7 @@ record ProtobufPrinter(CommandConsole console) implements ResultPrinter {
                                 result.permissions().stream().map(ProtobufPrinter::wire).toList()));
     }
 
-    private static io.jangada.api.authpb.Permission wire(Permission permission) {
+    static io.jangada.api.authpb.Permission wire(Permission permission) {
         return io.jangada.api.authpb.Permission.newBuilder()
                 .setKey(permission.range().key())
                 .setRangeEnd(permission.range().end())

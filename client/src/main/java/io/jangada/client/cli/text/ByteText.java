@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 
+import java.util.HexFormat;
 import java.util.Locale;
 
 /**
@@ -17,7 +18,10 @@ import java.util.Locale;
  */
 public final class ByteText {
 
-    private static final char[] HEX = "0123456789abcdef".toCharArray();
+    /** The characters that Go writes as a backslash and the letter at the same position. */
+    static final String ESCAPED = "\"\\\007\b\f\n\r\t\013";
+
+    static final String ESCAPE_LETTERS = "\"\\abfnrtv";
 
     private ByteText() {}
 
@@ -41,11 +45,7 @@ public final class ByteText {
 
     /** Formats every byte as {@code \xNN}. */
     public static String hex(String text) {
-        StringBuilder hex = new StringBuilder(text.length() * 4);
-        for (int i = 0; i < text.length(); i++) {
-            hex.append("\\x").append(HEX[text.charAt(i) >> 4]).append(HEX[text.charAt(i) & 15]);
-        }
-        return hex.toString();
+        return HexFormat.of().withPrefix("\\x").formatHex(text.getBytes(ISO_8859_1));
     }
 
     /** Quotes the text and escapes unprintable characters, like Go's {@code %q}. */
@@ -55,7 +55,7 @@ public final class ByteText {
         while (offset < text.length()) {
             int length = sequenceLength(text, offset);
             if (length == 0) {
-                quoted.append("\\x").append(hex(text.substring(offset, offset + 1)).substring(2));
+                quoted.append(hex(text.substring(offset, offset + 1)));
                 offset++;
             } else {
                 String bytes = text.substring(offset, offset + length);
@@ -67,27 +67,17 @@ public final class ByteText {
     }
 
     private static void escape(StringBuilder quoted, String bytes, int character) {
-        switch (character) {
-            case '"' -> quoted.append("\\\"");
-            case '\\' -> quoted.append("\\\\");
-            case 7 -> quoted.append("\\a");
-            case '\b' -> quoted.append("\\b");
-            case '\f' -> quoted.append("\\f");
-            case '\n' -> quoted.append("\\n");
-            case '\r' -> quoted.append("\\r");
-            case '\t' -> quoted.append("\\t");
-            case 11 -> quoted.append("\\v");
-            default -> {
-                if (isPrintable(character)) {
-                    quoted.append(bytes);
-                } else if (character < 0x80) {
-                    quoted.append("\\x%02x".formatted(character));
-                } else if (character < 0x10000) {
-                    quoted.append("\\u%04x".formatted(character));
-                } else {
-                    quoted.append("\\U%08x".formatted(character));
-                }
-            }
+        int special = ESCAPED.indexOf(character);
+        if (special >= 0) {
+            quoted.append('\\').append(ESCAPE_LETTERS.charAt(special));
+        } else if (isPrintable(character)) {
+            quoted.append(bytes);
+        } else if (character < 0x80) {
+            quoted.append("\\x%02x".formatted(character));
+        } else if (character < 0x10000) {
+            quoted.append("\\u%04x".formatted(character));
+        } else {
+            quoted.append("\\U%08x".formatted(character));
         }
     }
 

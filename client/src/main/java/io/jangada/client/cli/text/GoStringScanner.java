@@ -40,14 +40,6 @@ public final class GoStringScanner {
     private void readEscape(StringBuilder text) {
         char kind = nextChar();
         switch (kind) {
-            case 'a' -> text.append((char) 7);
-            case 'b' -> text.append('\b');
-            case 'f' -> text.append('\f');
-            case 'n' -> text.append('\n');
-            case 'r' -> text.append('\r');
-            case 't' -> text.append('\t');
-            case 'v' -> text.append((char) 11);
-            case '\\', '"' -> text.append(kind);
             case 'x' -> text.append((char) readDigits(2, 16));
             case 'u' -> text.append(ByteText.of(Character.toString(readDigits(4, 16))));
             case 'U' -> text.append(ByteText.of(Character.toString(readDigits(8, 16))));
@@ -55,7 +47,13 @@ public final class GoStringScanner {
                 position--;
                 text.append((char) (readDigits(3, 8) & 0xff));
             }
-            default -> throw malformed();
+            default -> {
+                int special = ByteText.ESCAPE_LETTERS.indexOf(kind);
+                if (special < 0) {
+                    throw malformed();
+                }
+                text.append(ByteText.ESCAPED.charAt(special));
+            }
         }
     }
 

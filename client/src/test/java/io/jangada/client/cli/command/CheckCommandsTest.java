@@ -178,7 +178,7 @@ final class CheckCommandsTest {
     @ParameterizedTest
     @ValueSource(strings = {"s", "m", "l", "xl"})
     void usesEtcdctlKeyAndValueSizes(String load) {
-        WriteLoadGenerator.Plan plan = CheckCommands.scaleLoad(load, PREFIX);
+        WriteLoadGenerator.Plan plan = CheckCommands.Load.named(load).dataScale(PREFIX);
         assertThat(plan.keyBytes()).isEqualTo(512);
         assertThat(plan.valueBytes()).isEqualTo(512);
     }
