@@ -13,17 +13,10 @@ final class EventLoopLag implements AutoCloseable {
 
     private final List<LagProbe> loops = new ArrayList<>();
 
-    private EventLoopLag() {}
-
-    /** Starts to measure {@code loops}, until the result is closed. */
-    static EventLoopLag of(Iterable<EventExecutor> loops) {
-        EventLoopLag lag = new EventLoopLag();
-        for (EventExecutor each : loops) {
-            LagProbe loop = new LagProbe(each);
-            lag.loops.add(loop);
-            loop.scheduleNext();
-        }
-        return lag;
+    /** Starts to measure {@code executors}, until this is closed. */
+    EventLoopLag(Iterable<EventExecutor> executors) {
+        executors.forEach(each -> loops.add(new LagProbe(each)));
+        loops.forEach(LagProbe::scheduleNext);
     }
 
     /**

@@ -50,7 +50,7 @@ final class LagSampler implements Part, AutoCloseable {
     public boolean turn() {
         if (probes == null && timer.isRequested()) {
             busy = false;
-            probes = EventLoopLag.of(loops);
+            probes = new EventLoopLag(loops);
         }
         return timer.turn();
     }

@@ -92,7 +92,7 @@ public final class ClusterStateReader {
 
     private List<ClusterState.Member> members(Map<ServerId, MemberReport> reports) {
         Members configuration = replica.memberView().members();
-        Map<ServerId, VersionSupport> versions = replica.memberVersions();
+        Map<ServerId, VersionSupport> versions = replica.node().memberVersions();
         List<MemberView.MemberInfo> entries =
                 new ArrayList<>(replica.memberView().entries(configuration));
         ServerId self = replica.self();

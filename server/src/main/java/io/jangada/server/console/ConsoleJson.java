@@ -2,12 +2,10 @@ package io.jangada.server.console;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonPrimitive;
 import com.google.gson.LongSerializationPolicy;
-import com.google.protobuf.ListValue;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
-import com.google.protobuf.Value;
+import com.google.protobuf.util.JsonFormat;
 
 import io.jangada.raft.Bytes;
 
@@ -23,7 +21,13 @@ final class ConsoleJson {
 
     /** Returns the record as a message that the gateway prints as plain JSON. */
     static Struct toStruct(Record value) {
-        return toValue(GSON.toJsonTree(value)).getStructValue();
+        Struct.Builder struct = Struct.newBuilder();
+        try {
+            JsonFormat.parser().merge(GSON.toJson(value), struct);
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException("cannot convert a record of the console", impossible);
+        }
+        return struct.build();
     }
 
     static Bytes encode(Record value) {
@@ -37,28 +41,5 @@ final class ConsoleJson {
      */
     static <T extends Record> T decode(Bytes json, Class<T> type) {
         return GSON.fromJson(json.text(), type);
-    }
-
-    private static Value toValue(JsonElement json) {
-        Value.Builder value = Value.newBuilder();
-        if (json.isJsonObject()) {
-            Struct.Builder struct = Struct.newBuilder();
-            json.getAsJsonObject()
-                    .asMap()
-                    .forEach((name, field) -> struct.putFields(name, toValue(field)));
-            return value.setStructValue(struct).build();
-        }
-        if (json.isJsonArray()) {
-            ListValue.Builder list = ListValue.newBuilder();
-            json.getAsJsonArray().forEach(element -> list.addValues(toValue(element)));
-            return value.setListValue(list).build();
-        }
-        JsonPrimitive primitive = json.getAsJsonPrimitive();
-        if (primitive.isBoolean()) {
-            return value.setBoolValue(primitive.getAsBoolean()).build();
-        }
-        return primitive.isNumber()
-                ? value.setNumberValue(primitive.getAsDouble()).build()
-                : value.setStringValue(primitive.getAsString()).build();
     }
 }

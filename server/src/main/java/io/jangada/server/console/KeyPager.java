@@ -10,7 +10,6 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Page;
 import io.jangada.kv.Pin;
 import io.jangada.kv.Range;
-import io.jangada.kv.Refusal;
 import io.jangada.kv.Span;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.Caller;
@@ -31,15 +30,13 @@ import java.util.List;
  * <p>A request has {@code key} and {@code range_end}, as in the API. With {@code folders_after},
  * keys that are equal up to the first slash after that many bytes become one folder.
  */
-final class KeyPager {
+record KeyPager(RequestExecutor executor) {
     static final int PAGE_ENTRIES_MAX = 50;
 
     /** A page ends with the key that reaches this size. */
     static final int PAGE_KEY_BYTES_MAX = 64 << 10;
 
     private static final int NO_FOLDERS = Integer.MAX_VALUE;
-
-    private final RequestExecutor executor;
 
     /**
      * @param next the key at which the next page starts; null on the last page
@@ -49,20 +46,14 @@ final class KeyPager {
     /** A key, or a folder. A folder has only a name, which ends with a slash. */
     record Entry(String key, boolean folder, long version, long modRevision, long lease) {}
 
-    KeyPager(RequestExecutor executor) {
-        this.executor = executor;
-    }
-
     void read(Struct request, StreamObserver<Struct> out) {
         Span span;
         try {
             span = new Span(key(request, "key"), key(request, "range_end"));
         } catch (IllegalArgumentException _) {
-            out.onError(
-                    Status.INVALID_ARGUMENT
-                            .withDescription("key and range_end must be base64, and not empty")
-                            .asRuntimeException());
-            return;
+            throw Status.INVALID_ARGUMENT
+                    .withDescription("key and range_end must be base64, and not empty")
+                    .asRuntimeException();
         }
         Value folders = request.getFieldsMap().get("folders_after");
         int foldersAfter =
@@ -87,10 +78,7 @@ final class KeyPager {
 
     private KeyPage page(Caller caller, Span span, int foldersAfter) {
         Store store = executor.replica().store();
-        Refusal denied = executor.guard().checkOperation(caller, Range.of(span), store);
-        if (denied != null) {
-            throw EtcdError.of(denied).exception();
-        }
+        EtcdError.throwIfRefused(executor.guard().checkOperation(caller, Range.of(span), store));
         try (Pin pin = store.pin()) {
             return page(pin, span, foldersAfter);
         }

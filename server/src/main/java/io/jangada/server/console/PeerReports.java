@@ -52,14 +52,11 @@ public final class PeerReports {
 
     /** Returns a handler that responds to requests for a report, and passes on all others. */
     public Answerer answerBefore(Answerer others) {
-        return new Answerer() {
-            @Override
-            public void answer(ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) {
-                if (request.equals(REQUEST)) {
-                    sendReport(callback);
-                } else {
-                    others.answer(from, request, callback);
-                }
+        return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
+            if (request.equals(REQUEST)) {
+                sendReport(callback);
+            } else {
+                others.answer(from, request, callback);
             }
         };
     }
@@ -84,7 +81,7 @@ public final class PeerReports {
     private CompletableFuture<Round> askAll(long startNanos) {
         Map<ServerId, MemberReport> reports = new ConcurrentHashMap<>();
         List<CompletableFuture<?>> requests = new ArrayList<>();
-        Map<ServerId, VersionSupport> versions = replica.memberVersions();
+        Map<ServerId, VersionSupport> versions = replica.node().memberVersions();
         for (ServerId member : replica.memberView().members().all()) {
             // Release 0.4.0 would take the request for an empty batch of lease queries, and a
             // member that has not connected yet may run that release.

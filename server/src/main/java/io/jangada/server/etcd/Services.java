@@ -8,7 +8,6 @@ import io.grpc.ServerServiceDefinition;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.server.config.SecurityConfig;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.etcd.kv.NestedTxnParser;
 import io.jangada.server.etcd.maintenance.ReflectionService;
 import io.jangada.server.etcd.rpc.AdminBarrier;
 import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
@@ -21,10 +20,10 @@ import io.jangada.server.etcd.rpc.RootGate;
 import io.jangada.server.etcd.rpc.SessionInterceptor;
 import io.jangada.server.etcd.rpc.StatusLoginGate;
 import io.jangada.server.etcd.rpc.StreamBackpressure;
+import io.jangada.server.etcd.rpc.ThrownStatusInterceptor;
 import io.jangada.server.etcd.rpc.UserRateLimiter;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.metrics.GrpcMetricsInterceptor;
 
 import java.time.Duration;
@@ -73,6 +72,7 @@ public final class Services {
         Replica replica = executor.replica();
         SecurityConfig security = config.security();
         return List.of(
+                new ThrownStatusInterceptor(),
                 new StreamBackpressure(),
                 new RootGate(auth, security.secure(), replica::hasCaughtUp),
                 new StatusLoginGate(auth, security.statusRequiresLogin(), replica::hasCaughtUp),
@@ -104,10 +104,6 @@ public final class Services {
         readinessGate.abortOpenCalls();
     }
 
-    public MemoryAccount memory() {
-        return executor.memory();
-    }
-
     public RequestExecutor executor() {
         return executor;
     }
@@ -123,12 +119,8 @@ public final class Services {
         return ServerInterceptors.intercept(alone, interceptors).getMethods().iterator().next();
     }
 
-    /** Returns the services for the JSON gateway, which parses requests itself. */
-    public List<ServerServiceDefinition> forJson() {
+    /** Returns the services behind their interceptors. */
+    public List<ServerServiceDefinition> definitions() {
         return definitions;
-    }
-
-    public List<ServerServiceDefinition> forGrpc() {
-        return definitions.stream().map(NestedTxnParser::install).toList();
     }
 }

@@ -61,7 +61,7 @@ public final class ClientFrontend implements AutoCloseable {
             Map<String, RouteHandler> healthEndpoints,
             ClusterStateReader.Sources consoleSources)
             throws StartupException {
-        JsonGateway gateway = new JsonGateway(services.forJson(), config.receiveBytesMax());
+        JsonGateway gateway = new JsonGateway(services.definitions(), config.receiveBytesMax());
         RouteHandler console =
                 config.http().consoleEnabled()
                         ? ConsoleApi.routes(
@@ -75,13 +75,13 @@ public final class ClientFrontend implements AutoCloseable {
         List<MemberUrl> httpUrls = config.http().urls();
         GrpcHandler grpc =
                 new GrpcHandler(
-                        services.forGrpc(),
+                        services.definitions(),
                         config.receiveBytesMax(),
                         admission,
                         httpUrls.isEmpty() ? http : new Router(Map.of()));
         ConnectionSteering steering =
                 new ConnectionSteering(services.executor().replica().readiness()::turnsClientsAway);
-        ClientFrontend frontend = new ClientFrontend(config, services.memory());
+        ClientFrontend frontend = new ClientFrontend(config, services.executor().memory());
         try {
             frontend.serve("listen-client-urls", config.listenClientUrls(), grpc, steering);
             frontend.serve("listen-client-http-urls", httpUrls, http, ConnectionSteering.NONE);

@@ -74,7 +74,7 @@ final class JsonCall extends ServiceCall {
         if (!closed) {
             cancelled = true;
             close(status, new Metadata());
-            context.eventLoop().execute(this::notifyEnd);
+            context.execute(this::notifyEnd);
         }
     }
 

@@ -119,15 +119,10 @@ public final class JsonGateway implements RouteHandler {
         if (!method.getMethodDescriptor().getType().serverSendsOneMessage()) {
             exchange.allowPauses();
         }
-        JsonRequestReader.start(
-                exchange, source, asProtobufMethod(method), metadata, out, messageBytesMax);
-    }
-
-    /** All requests are protobuf messages, so the cast is safe. */
-    @SuppressWarnings("unchecked")
-    private static ServerMethodDefinition<Object, Object> asProtobufMethod(
-            ServerMethodDefinition<?, ?> method) {
-        return (ServerMethodDefinition<Object, Object>) method;
+        @SuppressWarnings("unchecked") // A method's marshaller and handler agree on the types.
+        var untyped = (ServerMethodDefinition<Object, Object>) method;
+        new JsonRequestReader(exchange, source, untyped.getMethodDescriptor(), out, messageBytesMax)
+                .start(untyped.getServerCallHandler(), metadata);
     }
 
     /** Returns new metadata with the gateway's marker and the request's session headers. */

@@ -3,8 +3,8 @@ package io.jangada.server.gateway;
 import com.google.protobuf.Message;
 
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor.PrototypeMarshaller;
-import io.grpc.ServerMethodDefinition;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.server.admission.RequestCost;
@@ -19,8 +19,6 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Objects;
-
 /**
  * Reads the JSON requests of one call. It delivers a request when the service asks for one and its
  * memory is reserved, and reads no further until then. Owned by the call's event loop.
@@ -30,7 +28,6 @@ final class JsonRequestReader implements RequestBody.Listener {
     private final RequestSource source;
     private final CallMemory memory;
     private final JsonCall call;
-    private final Message prototype;
     private final boolean singleRequest;
     private final int messageBytesMax;
     private final long elementsMax;
@@ -49,28 +46,12 @@ final class JsonRequestReader implements RequestBody.Listener {
     private boolean finished;
 
     /**
-     * Starts a call of {@code method}.
-     *
      * @param messageBytesMax the size limit for a request in protobuf encoding
      */
-    static void start(
+    JsonRequestReader(
             HttpExchange exchange,
             RequestSource source,
-            ServerMethodDefinition<Object, Object> method,
-            Metadata metadata,
-            JsonResponseSink out,
-            int messageBytesMax) {
-        JsonRequestReader reader =
-                new JsonRequestReader(exchange, source, method, out, messageBytesMax);
-        reader.call.start(method.getServerCallHandler(), metadata);
-        reader.advance();
-        source.read(reader);
-    }
-
-    private JsonRequestReader(
-            HttpExchange exchange,
-            RequestSource source,
-            ServerMethodDefinition<Object, Object> method,
+            MethodDescriptor<Object, Object> method,
             JsonResponseSink out,
             int messageBytesMax) {
         this.exchange = exchange;
@@ -78,10 +59,7 @@ final class JsonRequestReader implements RequestBody.Listener {
         this.memory = exchange.memory();
         this.messageBytesMax = messageBytesMax;
         this.elementsMax = RequestCost.elementsMax(memory.client().account().totalBytes());
-        this.singleRequest = method.getMethodDescriptor().getType().clientSendsOneMessage();
-        var marshaller =
-                (PrototypeMarshaller<Object>) method.getMethodDescriptor().getRequestMarshaller();
-        this.prototype = (Message) Objects.requireNonNull(marshaller.getMessagePrototype());
+        this.singleRequest = method.getType().clientSendsOneMessage();
         int textBytesMax = textBytesMax(messageBytesMax);
         this.splitter = new JsonSplitter(textBytesMax, messageBytesMax / 2 * 3);
         this.needsBodyEnd = singleRequest && source instanceof RequestBody;
@@ -94,11 +72,17 @@ final class JsonRequestReader implements RequestBody.Listener {
                         length > 0);
         this.call =
                 new JsonCall(
-                        method.getMethodDescriptor(),
+                        method,
                         new ExchangeCallContext(exchange, true),
                         new JsonResponseWriter(exchange, out, this::onFirstResponse),
                         this::addDemand,
                         () -> exchange.runInOrder(this::close));
+    }
+
+    void start(ServerCallHandler<Object, Object> service, Metadata metadata) {
+        call.start(service, metadata);
+        advance();
+        source.read(this);
     }
 
     /** Base64 adds a third to a request, and field names and whitespace add more. */
@@ -204,7 +188,8 @@ final class JsonRequestReader implements RequestBody.Listener {
         received = null;
         deliveredAny = true;
         demand--;
-        JsonRequestParser parser = new JsonRequestParser(text.utf8(), prototype, elementsMax);
+        JsonRequestParser parser =
+                new JsonRequestParser(text.utf8(), call.requestPrototype(), elementsMax);
         Message request;
         try {
             request = parser.parse();

@@ -23,16 +23,8 @@ import java.nio.charset.StandardCharsets;
  * <p>Browsers cannot set an authorization header on a WebSocket. As with etcd, a page passes its
  * token as the subprotocol after {@code Bearer}, or in a cookie.
  */
-public final class WebSocketGateway implements RouteHandler {
+public record WebSocketGateway(JsonGateway gateway, int frameBytesMax) implements RouteHandler {
     private static final String BEARER = "Bearer";
-
-    private final JsonGateway gateway;
-    private final int frameBytesMax;
-
-    WebSocketGateway(JsonGateway gateway, int frameBytesMax) {
-        this.gateway = gateway;
-        this.frameBytesMax = frameBytesMax;
-    }
 
     /** Returns whether a request asks for a WebSocket upgrade. */
     public static boolean isUpgradeRequest(HttpExchange exchange) {

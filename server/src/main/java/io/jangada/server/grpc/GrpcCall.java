@@ -62,13 +62,7 @@ final class GrpcCall extends ServiceCall {
         this.method = method;
         this.singleResponse = method.getMethodDescriptor().getType().serverSendsOneMessage();
         this.permit = permit;
-        this.reader =
-                new GrpcRequestReader(
-                        this,
-                        exchange,
-                        method.getMethodDescriptor(),
-                        messageBytesMax,
-                        decompressor);
+        this.reader = new GrpcRequestReader(this, exchange, messageBytesMax, decompressor);
         this.writer = new GrpcResponseWriter(exchange);
     }
 

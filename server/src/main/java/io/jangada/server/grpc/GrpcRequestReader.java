@@ -3,7 +3,6 @@ package io.jangada.server.grpc;
 import static io.jangada.server.grpc.RequestParser.internal;
 
 import io.grpc.Decompressor;
-import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.jangada.server.admission.RequestCost;
 import io.jangada.server.admission.RequestErrors;
@@ -52,7 +51,6 @@ final class GrpcRequestReader implements RequestBody.Listener {
     GrpcRequestReader(
             GrpcCall call,
             HttpExchange exchange,
-            MethodDescriptor<Object, Object> method,
             int messageBytesMax,
             @Nullable Decompressor decompressor) {
         this.call = call;
@@ -60,8 +58,10 @@ final class GrpcRequestReader implements RequestBody.Listener {
         this.memory = exchange.memory();
         this.deframer = new MessageDeframer(messageBytesMax);
         long elementsMax = RequestCost.elementsMax(memory.client().account().totalBytes());
-        this.parser = new RequestParser(method, decompressor, messageBytesMax, elementsMax);
-        this.singleRequest = method.getType().clientSendsOneMessage();
+        this.parser =
+                new RequestParser(
+                        call.requestPrototype(), decompressor, messageBytesMax, elementsMax);
+        this.singleRequest = call.getMethodDescriptor().getType().clientSendsOneMessage();
         body.setIdle(!singleRequest);
     }
 

@@ -4,20 +4,19 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.MessageLite;
 
 import io.grpc.Decompressor;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.kv.Rules;
 import io.jangada.server.admission.RequestCost;
+import io.jangada.server.etcd.state.EtcdError;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Objects;
 
 /**
  * Measures and parses the requests of one call. Both throw {@link StatusRuntimeException} for an
@@ -26,10 +25,15 @@ import java.util.Objects;
  * @param messageBytesMax the limit for one request after decompression
  */
 record RequestParser(
-        MethodDescriptor<Object, Object> method,
+        Message prototype,
         @Nullable Decompressor decompressor,
         int messageBytesMax,
         long elementsMax) {
+    /** Each level is a RequestOp and the request in it. Protobuf's default is 100 messages. */
+    private static final int TXN_RECURSION_LIMIT = 2 * Rules.DEPTH_MAX;
+
+    /** Protobuf has no exception type for its recursion limit. */
+    private static final String TOO_DEEP = "too many levels of nesting";
 
     /** Returns the heap that {@code message} takes once it is parsed, without allocating it. */
     long measure(MessageDeframer.Message message) {
@@ -53,7 +57,7 @@ record RequestParser(
     }
 
     private long measure(long length, CodedInputStream in) {
-        Descriptor type = requestType();
+        Descriptor type = prototype.getDescriptorForType();
         long elements = RequestCost.countElements(in, type, elementsMax);
         if (elements > elementsMax) {
             throw RequestCost.tooManyElements(type, elementsMax);
@@ -61,37 +65,31 @@ record RequestParser(
         return RequestCost.of(length, elements);
     }
 
-    private Descriptor requestType() {
-        return prototype() instanceof Message prototype
-                ? prototype.getDescriptorForType()
-                : ((ProtoMethodDescriptorSupplier)
-                                Objects.requireNonNull(method.getSchemaDescriptor()))
-                        .getMethodDescriptor()
-                        .getInputType();
-    }
-
-    private @Nullable Object prototype() {
-        return method.getRequestMarshaller()
-                        instanceof MethodDescriptor.PrototypeMarshaller<?> protobuf
-                ? protobuf.getMessagePrototype()
-                : null;
-    }
-
     /** Parses a message that {@link #measure} has accepted. */
-    Object parse(MessageDeframer.Message message) {
-        if (message.compressed()) {
-            try (InputStream plain = decompress(message)) {
-                return method.parseRequest(plain);
-            } catch (IOException corrupt) {
-                throw corruptCompression();
-            }
+    Message parse(MessageDeframer.Message message) {
+        if (!message.compressed()) {
+            return parse(message.bytes().newCodedInput());
+        }
+        try (InputStream plain = decompress(message)) {
+            return parse(CodedInputStream.newInstance(plain));
+        } catch (IOException corrupt) {
+            throw corruptCompression();
+        }
+    }
+
+    private Message parse(CodedInputStream in) {
+        boolean isTxn = prototype instanceof TxnRequest;
+        if (isTxn) {
+            in.setRecursionLimit(TXN_RECURSION_LIMIT);
         }
         try {
-            return prototype() instanceof MessageLite prototype
-                    ? prototype.getParserForType().parseFrom(message.bytes())
-                    : method.parseRequest(message.bytes().newInput());
+            Message request = prototype.getParserForType().parseFrom(in);
+            in.checkLastTagWas(0);
+            return request;
         } catch (InvalidProtocolBufferException malformed) {
-            throw internal("Invalid protobuf byte sequence");
+            throw isTxn && String.valueOf(malformed.getMessage()).contains(TOO_DEEP)
+                    ? EtcdError.TOO_MANY_OPERATIONS.exception()
+                    : internal("Invalid protobuf byte sequence");
         }
     }
 

@@ -14,8 +14,6 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.Executor;
 
-import javax.net.ssl.SSLSession;
-
 /** What the requests of one connection share, whatever its protocol. Owned by its event loop. */
 final class ClientConnection {
     /** How long after the start of a drain a request that was already sent may still arrive. */
@@ -33,7 +31,7 @@ final class ClientConnection {
     }
 
     final Channel channel;
-    final HttpHandler handler;
+    private final HttpHandler handler;
     final Executor blockingExecutor;
     final InetAddress address;
     final ClientMemory memory;
@@ -60,7 +58,7 @@ final class ClientConnection {
         this.memory = table.account().newClient();
         this.stalls = new StallMonitor(channel.eventLoop(), memory);
         this.channel = channel;
-        this.handler = new Admission(handler);
+        this.handler = handler;
         this.blockingExecutor = blockingExecutor;
         this.address =
                 channel.remoteAddress() instanceof InetSocketAddress remote
@@ -72,37 +70,28 @@ final class ClientConnection {
         ChannelFuture _ = channel.closeFuture().addListener(_ -> table.remove(entry));
     }
 
-    /** Leaves the reserve if it can, and counts refused calls, which have no reservation. */
-    private final class Admission implements HttpHandler {
-        private final HttpHandler routes;
-
-        Admission(HttpHandler routes) {
-            this.routes = routes;
+    /** Serves an admitted call. The connection first leaves the reserve if it can. */
+    void handle(HttpExchange exchange) {
+        if (entry.isInReserve()) {
+            boolean _ = table.tryCharge(entry);
         }
+        handler.handle(exchange);
+    }
 
-        @Override
-        public void handle(HttpExchange exchange) {
-            if (entry.isInReserve()) {
-                boolean _ = table.tryCharge(entry);
-            }
-            routes.handle(exchange);
-        }
+    /** Refuses a call and counts its heap, because it has no reservation. */
+    void refuse(HttpExchange exchange) {
+        long bytes = heapBytesOf(exchange);
+        refusedBytes += bytes;
+        exchange.whenEnded(() -> refusedBytes -= bytes);
+        handler.refuse(exchange);
+    }
 
-        @Override
-        public void refuse(HttpExchange exchange) {
-            long bytes = heapBytesOf(exchange);
-            refusedBytes += bytes;
-            exchange.whenEnded(() -> refusedBytes -= bytes);
-            routes.refuse(exchange);
+    private static long heapBytesOf(HttpExchange refused) {
+        long bytes = CallMemory.CALL_BYTES - CallMemory.INCLUDED_BYTES;
+        for (Map.Entry<CharSequence, CharSequence> field : refused.headers()) {
+            bytes += HEADER_FIELD_BYTES + field.getKey().length() + field.getValue().length();
         }
-
-        private static long heapBytesOf(HttpExchange refused) {
-            long bytes = CallMemory.CALL_BYTES - CallMemory.INCLUDED_BYTES;
-            for (Map.Entry<CharSequence, CharSequence> field : refused.headers()) {
-                bytes += HEADER_FIELD_BYTES + field.getKey().length() + field.getValue().length();
-            }
-            return bytes;
-        }
+        return bytes;
     }
 
     /** Returns the heap of the refused calls whose responses are unsent. */
@@ -121,11 +110,6 @@ final class ClientConnection {
             channel.pipeline().fireUserEventTriggered(Event.EVICT);
             closeSocket(channel);
         }
-    }
-
-    @Nullable SSLSession sslSession() {
-        SslHandler current = tls;
-        return current == null ? null : current.engine().getSession();
     }
 
     /**

@@ -179,13 +179,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     }
 
     private void sendLastGoAway(ChannelHandlerContext context, Http2Error reason) {
-        ChannelFuture _ =
-                goAway(
-                        context,
-                        connection().remote().lastStreamCreated(),
-                        reason.code(),
-                        Unpooled.EMPTY_BUFFER,
-                        context.newPromise());
+        writeGoAway(context, connection().remote().lastStreamCreated(), reason);
         context.flush();
     }
 
@@ -245,14 +239,13 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     }
 
     private void sendGoAway(ChannelHandlerContext context, int lastStreamId) {
-        ChannelFuture _ =
-                goAway(
-                        context,
-                        lastStreamId,
-                        Http2Error.NO_ERROR.code(),
-                        Unpooled.EMPTY_BUFFER,
-                        context.newPromise());
+        writeGoAway(context, lastStreamId, Http2Error.NO_ERROR);
         client.scheduleFlush();
+    }
+
+    private void writeGoAway(ChannelHandlerContext context, int lastId, Http2Error reason) {
+        ChannelFuture _ =
+                goAway(context, lastId, reason.code(), Unpooled.EMPTY_BUFFER, context.newPromise());
     }
 
     /** Frames that were in flight when their stream closed are normal, and need no reset. */

@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 
 import org.jspecify.annotations.Nullable;
@@ -133,7 +134,8 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
 
     /** Returns null if the connection does not use TLS. */
     public final @Nullable SSLSession sslSession() {
-        return connection.sslSession();
+        SslHandler tls = connection.tls;
+        return tls == null ? null : tls.engine().getSession();
     }
 
     /**
@@ -318,10 +320,10 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
         body.updateTransfer();
         try {
             if (memory.tryAdmit()) {
-                connection.handler.handle(this);
+                connection.handle(this);
             } else {
                 markShed();
-                connection.handler.refuse(this);
+                connection.refuse(this);
             }
         } catch (RuntimeException | OutOfMemoryError fault) {
             fail(fault);

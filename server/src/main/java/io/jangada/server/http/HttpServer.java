@@ -1,7 +1,6 @@
 package io.jangada.server.http;
 
 import io.jangada.server.admission.AcceptThrottle;
-import io.jangada.server.memory.MemoryAccount;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -50,12 +49,7 @@ public final class HttpServer implements AutoCloseable {
             int connectionsMax,
             long streamsMax,
             Duration keepaliveInterval,
-            ConnectionSteering steering) {
-        /** The settings of a server that always serves. */
-        public Settings(int connectionsMax, long streamsMax, Duration keepaliveInterval) {
-            this(connectionsMax, streamsMax, keepaliveInterval, ConnectionSteering.NONE);
-        }
-    }
+            ConnectionSteering steering) {}
 
     /**
      * An address to listen on.
@@ -82,11 +76,6 @@ public final class HttpServer implements AutoCloseable {
     private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
     private final AtomicLong nextLimitWarningNanos = new AtomicLong(System.nanoTime());
     private volatile boolean draining;
-
-    /** Creates a server that shares its account with no other. */
-    public HttpServer(Settings settings, MemoryAccount memory, HttpHandler handler) {
-        this(settings, new ConnectionTable(memory), handler);
-    }
 
     public HttpServer(Settings settings, ConnectionTable table, HttpHandler handler) {
         this.table = table;

@@ -232,16 +232,7 @@ public final class WebSocket implements RequestSource {
         }
 
         @Override
-        public void onClose() {
-            closeNow(WebSocketCloseStatus.NORMAL_CLOSURE);
-        }
-
-        @Override
-        public void onViolation(WebSocketCloseStatus status) {
-            closeNow(status);
-        }
-
-        private void closeNow(WebSocketCloseStatus status) {
+        public void onClose(WebSocketCloseStatus status) {
             input.discard();
             ChannelFuture _ = sendClose(status).addListener(ChannelFutureListener.CLOSE);
         }

@@ -30,10 +30,8 @@ final class WebSocketFrameReader {
 
         void onPing(ByteBuf payload);
 
-        void onClose();
-
-        /** No further bytes may be passed to the reader. */
-        void onViolation(WebSocketCloseStatus status);
+        /** The client has closed, or broken the protocol. Pass no further bytes to the reader. */
+        void onClose(WebSocketCloseStatus status);
     }
 
     private final int frameBytesMax;
@@ -63,7 +61,7 @@ final class WebSocketFrameReader {
         } else {
             header.writeBytes(data, Math.min(missingHeaderBytes(), data.readableBytes()));
             if (header.writerIndex() == Short.BYTES && !hasValidFlags()) {
-                listener.onViolation(WebSocketCloseStatus.PROTOCOL_ERROR);
+                listener.onClose(WebSocketCloseStatus.PROTOCOL_ERROR);
                 return;
             }
             if (missingHeaderBytes() > 0 || !startFrame()) {
@@ -121,7 +119,7 @@ final class WebSocketFrameReader {
                     default -> shortLength();
                 };
         if (claimed < 0 || claimed > frameBytesMax) {
-            listener.onViolation(WebSocketCloseStatus.MESSAGE_TOO_BIG);
+            listener.onClose(WebSocketCloseStatus.MESSAGE_TOO_BIG);
             return false;
         }
         length = (int) claimed;
@@ -154,7 +152,7 @@ final class WebSocketFrameReader {
         boolean last = isFinal();
         header.clear();
         switch (opcode) {
-            case CLOSE -> listener.onClose();
+            case CLOSE -> listener.onClose(WebSocketCloseStatus.NORMAL_CLOSURE);
             case PING -> listener.onPing(controlPayload);
             case PONG -> {}
             default -> {

@@ -4,9 +4,21 @@ import java.util.List;
 
 /**
  * The memory of one member, and its division between the heap, direct buffers, the storage engine
- * and the JVM itself. Immutable.
+ * and the JVM itself.
+ *
+ * @param totalBytes the resident memory that the whole process stays within
+ * @param heapBytes the heap from which limits are derived
+ * @param directBytes the direct memory for all network and file buffers together
+ * @param engineBytes the native memory for the engine's block cache and write buffers
+ * @param warnings one line for the log if the parts exceed the budget
  */
-public final class MemoryBudget {
+public record MemoryBudget(
+        long totalBytes,
+        long heapBytes,
+        long directBytes,
+        long engineBytes,
+        HeapSource heapSource,
+        List<String> warnings) {
     /** The flag that sets the budget. */
     public static final String FLAG = "memory-budget-bytes";
 
@@ -44,28 +56,6 @@ public final class MemoryBudget {
         IN_MEMORY_STORE,
         /** The JVM's options set the heap. */
         OPTIONS
-    }
-
-    private final long totalBytes;
-    private final long heapBytes;
-    private final long directBytes;
-    private final long engineBytes;
-    private final HeapSource heapSource;
-    private final List<String> warnings;
-
-    private MemoryBudget(
-            long totalBytes,
-            long heapBytes,
-            long directBytes,
-            long engineBytes,
-            HeapSource heapSource,
-            List<String> warnings) {
-        this.totalBytes = totalBytes;
-        this.heapBytes = heapBytes;
-        this.directBytes = directBytes;
-        this.engineBytes = engineBytes;
-        this.heapSource = heapSource;
-        this.warnings = warnings;
     }
 
     /**
@@ -117,11 +107,6 @@ public final class MemoryBudget {
         return limitBytes > 0 ? limitBytes : DEFAULT_BYTES;
     }
 
-    /** The resident memory that the whole process stays within. */
-    public long totalBytes() {
-        return totalBytes;
-    }
-
     /** Returns the heap of a budget, in bytes. The launcher has the same formula. */
     public static long heapShare(long totalBytes) {
         return Math.ceilDiv(usableMib(totalBytes) * 9 / 16, 8) * 8 * MIB;
@@ -153,11 +138,6 @@ public final class MemoryBudget {
     /** Like {@link #ofHeap}, with the maximum heap of this JVM. */
     public static MemoryBudget ofJvm() {
         return ofHeap(Runtime.getRuntime().maxMemory());
-    }
-
-    /** The heap from which limits are derived. */
-    public long heapBytes() {
-        return heapBytes;
     }
 
     /** The part of the heap that is in the {@link MemoryAccount}. */
@@ -194,28 +174,9 @@ public final class MemoryBudget {
         return new RaftShare(bytesOf(HeapShare.RAFT));
     }
 
-    public HeapSource heapSource() {
-        return heapSource;
-    }
-
-    /** The direct memory for all network and file buffers together. */
-    public long directBytes() {
-        return directBytes;
-    }
-
-    /** The native memory for the engine's block cache and write buffers. */
-    public long engineBytes() {
-        return engineBytes;
-    }
-
     /** The part of the heap that the store may use for its caches. */
     public long storeCacheBytes() {
         return bytesOf(HeapShare.STORE_CACHE);
-    }
-
-    /** One line for the log if the parts exceed the budget. */
-    public List<String> warnings() {
-        return warnings;
     }
 
     /** Tells the operator how to get more memory, as the last clause of an error message. */

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * Serves the HTTP endpoints {@code /health}, {@code /livez}, {@code /readyz}, {@code /version} and
  * {@code /metrics}. All but {@code /metrics} accept only GET.
  */
-public final class HealthEndpoints {
+public record HealthEndpoints(Replica replica, MemberMetrics metrics) {
     private static final String LINEARIZABLE_READ = "linearizable_read";
     private static final String NON_LEARNER = "non_learner";
     private static final String SERIALIZABLE_READ = "serializable_read";
@@ -35,14 +35,6 @@ public final class HealthEndpoints {
     private static final List<String> LIVENESS_CHECKS = List.of(SERIALIZABLE_READ);
     private static final List<String> READINESS_CHECKS =
             List.of(DATA_CORRUPTION, SERIALIZABLE_READ, LINEARIZABLE_READ, NON_LEARNER);
-
-    private final Replica replica;
-    private final MemberMetrics metrics;
-
-    public HealthEndpoints(Replica replica, MemberMetrics metrics) {
-        this.replica = replica;
-        this.metrics = metrics;
-    }
 
     /** Returns the endpoints by path. */
     public Map<String, RouteHandler> routes() {

@@ -1,5 +1,8 @@
 package io.jangada.server.monitor;
 
+import static io.jangada.server.metrics.PrometheusWriter.labels;
+
+import io.jangada.node.FollowerStatus;
 import io.jangada.node.Stats;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
@@ -34,7 +37,7 @@ public record MemberMetrics(
         writeProposals(out);
         writeStore(out);
         writeJangada(out);
-        FollowerMetrics.write(replica.followers(), out);
+        writeFollowers(out);
         RepairMetrics.write(replica.nodeMetrics(), out);
         out.gauge(
                 "jangada_corrupt_alarm",
@@ -96,12 +99,12 @@ public record MemberMetrics(
         out.counter(
                 "etcd_server_leader_changes_seen_total",
                 "The number of leader changes seen.",
-                replica.stats().leaderChanges());
+                replica.node().stats().leaderChanges());
     }
 
     private void writeProposals(PrometheusWriter out) {
         Status status = replica.status();
-        Stats stats = replica.stats();
+        Stats stats = replica.node().stats();
         out.gauge(
                 "etcd_server_proposals_committed_total",
                 "The total number of consensus proposals committed.",
@@ -118,6 +121,18 @@ public record MemberMetrics(
                 "etcd_server_proposals_failed_total",
                 "The total number of failed proposals seen.",
                 stats.proposalsFailed());
+    }
+
+    /** Only the leader has samples. */
+    private void writeFollowers(PrometheusWriter out) {
+        out.beginGauge(
+                "jangada_follower_apply_lag_entries",
+                "Number of committed entries that the follower has not reported as applied.");
+        for (FollowerStatus follower : replica.followers()) {
+            follower.appliedLag()
+                    .ifPresent(
+                            lag -> out.sample(labels("follower", follower.id().toString()), lag));
+        }
     }
 
     private void writeStore(PrometheusWriter out) {
@@ -153,7 +168,7 @@ public record MemberMetrics(
     /** Writes the metrics that have no counterpart in etcd. */
     private void writeJangada(PrometheusWriter out) {
         Status status = replica.status();
-        Stats stats = replica.stats();
+        Stats stats = replica.node().stats();
         out.gauge(
                 "jangada_cluster_version",
                 "The cluster version that this member has applied.",

@@ -1,6 +1,5 @@
 package io.jangada.server.streaming;
 
-import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.jangada.server.memory.CallMemory;
@@ -85,12 +84,6 @@ public final class StreamedMessage implements AutoCloseable {
     @SuppressWarnings("unchecked") // Interceptors and transports do not depend on the type.
     public void sendTo(StreamObserver<?> out) {
         ((StreamObserver<Object>) out).onNext(this);
-    }
-
-    /** See {@link #sendTo(StreamObserver)}. */
-    @SuppressWarnings("unchecked")
-    public void sendTo(ServerCall<?, ?> call) {
-        ((ServerCall<?, Object>) call).sendMessage(this);
     }
 
     /** Returns the size in protobuf's encoding. */

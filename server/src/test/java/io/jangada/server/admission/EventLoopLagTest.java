@@ -18,7 +18,7 @@ class EventLoopLagTest {
     private static final long BLOCK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final DefaultEventExecutorGroup loops = new DefaultEventExecutorGroup(2);
-    private final EventLoopLag lag = EventLoopLag.of(loops);
+    private final EventLoopLag lag = new EventLoopLag(loops);
     private final CountDownLatch free = new CountDownLatch(1);
 
     @AfterEach

@@ -43,7 +43,9 @@ final class ClientSocketTest {
                 };
         try (HttpServer server =
                         TestHttpServer.start(
-                                new HttpServer.Settings(1, 1, Duration.ZERO), handler);
+                                new HttpServer.Settings(
+                                        1, 1, Duration.ZERO, ConnectionSteering.NONE),
+                                handler);
                 Socket client = new Socket()) {
             client.connect(server.addresses().getFirst());
             client.setSoTimeout(60_000);

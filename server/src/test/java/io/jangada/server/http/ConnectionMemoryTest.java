@@ -39,7 +39,8 @@ final class ConnectionMemoryTest {
 
     private HttpServer newServer(int connectionsMax) {
         return new HttpServer(
-                new HttpServer.Settings(connectionsMax, 100_000, Duration.ZERO),
+                new HttpServer.Settings(
+                        connectionsMax, 100_000, Duration.ZERO, ConnectionSteering.NONE),
                 table,
                 exchanges::add);
     }

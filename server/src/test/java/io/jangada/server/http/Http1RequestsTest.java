@@ -25,8 +25,8 @@ final class Http1RequestsTest {
     private final TestConnection client =
             new TestConnection(
                     new HttpServer(
-                            new HttpServer.Settings(1, 1, Duration.ZERO),
-                            TestHttpServer.newAccount(),
+                            new HttpServer.Settings(1, 1, Duration.ZERO, ConnectionSteering.NONE),
+                            new ConnectionTable(TestHttpServer.newAccount()),
                             exchanges::add));
 
     private void assertServed() {

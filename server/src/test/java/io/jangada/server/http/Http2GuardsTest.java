@@ -41,8 +41,9 @@ final class Http2GuardsTest {
     private final TestConnection client =
             new TestConnection(
                     new HttpServer(
-                            new HttpServer.Settings(1, STREAMS_MAX, Duration.ZERO),
-                            TestHttpServer.newAccount(),
+                            new HttpServer.Settings(
+                                    1, STREAMS_MAX, Duration.ZERO, ConnectionSteering.NONE),
+                            new ConnectionTable(TestHttpServer.newAccount()),
                             exchange -> {
                                 exchanges.add(exchange);
                                 handler.handle(exchange);

@@ -48,8 +48,9 @@ final class HttpServerTest {
     private HttpHandler handler = _ -> {};
     private final HttpServer server =
             new HttpServer(
-                    new HttpServer.Settings(2, 100, Duration.ofSeconds(KEEPALIVE_SECONDS)),
-                    TestHttpServer.newAccount(),
+                    new HttpServer.Settings(
+                            2, 100, Duration.ofSeconds(KEEPALIVE_SECONDS), ConnectionSteering.NONE),
+                    new ConnectionTable(TestHttpServer.newAccount()),
                     exchange -> {
                         exchanges.add(exchange);
                         handler.handle(exchange);

@@ -26,8 +26,8 @@ final class SharedUploadProgressTest {
     private final TestConnection client =
             new TestConnection(
                     new HttpServer(
-                            new HttpServer.Settings(2, 100, Duration.ZERO),
-                            account,
+                            new HttpServer.Settings(2, 100, Duration.ZERO, ConnectionSteering.NONE),
+                            new ConnectionTable(account),
                             exchanges::add));
 
     @BeforeEach

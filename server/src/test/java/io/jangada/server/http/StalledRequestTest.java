@@ -35,7 +35,10 @@ final class StalledRequestTest implements RequestBody.Listener {
     @BeforeEach
     void startUpload() {
         client.freezeTime();
-        new HttpServer(new HttpServer.Settings(2, 100, Duration.ZERO), account, exchanges::add)
+        new HttpServer(
+                        new HttpServer.Settings(2, 100, Duration.ZERO, ConnectionSteering.NONE),
+                        new ConnectionTable(account),
+                        exchanges::add)
                 .accept(client, new HttpServer.Port(new InetSocketAddress(0), true, null));
         send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: " + LENGTH + "\r\n\r\n");
         body().read(this);

@@ -59,7 +59,10 @@ final class StalledResponseTest {
 
     private HttpExchange request(String bytes) {
         client.freezeTime();
-        new HttpServer(new HttpServer.Settings(2, 100, Duration.ZERO), account, exchanges::add)
+        new HttpServer(
+                        new HttpServer.Settings(2, 100, Duration.ZERO, ConnectionSteering.NONE),
+                        new ConnectionTable(account),
+                        exchanges::add)
                 .accept(client, new HttpServer.Port(new InetSocketAddress(0), true, null));
         client.writeInbound(Unpooled.copiedBuffer(bytes, ISO_8859_1));
         return exchanges.getFirst();

@@ -41,13 +41,9 @@ final class WebSocketFrameReaderTest implements WebSocketFrameReader.Listener {
     }
 
     @Override
-    public void onClose() {
-        events.append("<close>");
-    }
-
-    @Override
-    public void onViolation(WebSocketCloseStatus status) {
-        events.append(status.code());
+    public void onClose(WebSocketCloseStatus status) {
+        events.append(
+                status.equals(WebSocketCloseStatus.NORMAL_CLOSURE) ? "<close>" : status.code());
     }
 
     private void read(ByteBuf data) {

@@ -4,6 +4,8 @@ import io.grpc.ServerServiceDefinition;
 import io.jangada.server.admission.AdmissionController;
 import io.jangada.server.gateway.JsonGateway;
 import io.jangada.server.grpc.GrpcHandler;
+import io.jangada.server.http.ConnectionSteering;
+import io.jangada.server.http.ConnectionTable;
 import io.jangada.server.http.HttpHandler;
 import io.jangada.server.http.HttpServer;
 import io.jangada.server.http.RequestTarget;
@@ -44,7 +46,8 @@ public final class TestHttpServer {
                                 exchange,
                                 Objects.requireNonNull(RequestTarget.parse(exchange.target())));
         return start(
-                new HttpServer.Settings(1000, Integer.MAX_VALUE, Duration.ZERO),
+                new HttpServer.Settings(
+                        1000, Integer.MAX_VALUE, Duration.ZERO, ConnectionSteering.NONE),
                 account,
                 new GrpcHandler(services, MESSAGE_BYTES_MAX, admission, fallback));
     }
@@ -59,7 +62,7 @@ public final class TestHttpServer {
 
     public static HttpServer start(
             HttpServer.Settings settings, MemoryAccount account, HttpHandler handler) {
-        HttpServer server = new HttpServer(settings, account, handler);
+        HttpServer server = new HttpServer(settings, new ConnectionTable(account), handler);
         try {
             server.listen(
                     new HttpServer.Port(

@@ -260,7 +260,7 @@ public final class TestMember implements AutoCloseable {
     }
 
     public MemoryAccount memory() throws ReflectiveOperationException {
-        return ((Services) field(field(member, "services"), "services")).memory();
+        return ((Services) field(field(member, "services"), "services")).executor().memory();
     }
 
     private static Object field(Object owner, String name) throws ReflectiveOperationException {

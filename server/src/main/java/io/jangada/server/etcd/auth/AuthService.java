@@ -1,6 +1,6 @@
 package io.jangada.server.etcd.auth;
 
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.Message;
 
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.authpb.Permission;
@@ -39,7 +39,6 @@ import io.jangada.api.etcdserverpb.AuthUserRevokeRoleRequest;
 import io.jangada.api.etcdserverpb.AuthUserRevokeRoleResponse;
 import io.jangada.api.etcdserverpb.AuthenticateRequest;
 import io.jangada.api.etcdserverpb.AuthenticateResponse;
-import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.kv.Key;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Span;
@@ -53,10 +52,6 @@ import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
 
-import org.jspecify.annotations.Nullable;
-
-import java.util.List;
-import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -79,82 +74,64 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         this.logins = new LoginHandler(executor, auth, tokens, passwords);
     }
 
-    private <T extends MessageLite> void change(
-            AuthCommand command, StreamObserver<T> out, Function<ResponseHeader, T> response) {
-        executor.proposeAuthChange(
-                CallContext.current(),
-                command,
-                out,
-                done -> response.apply(executor.header(done.revision())));
+    private <T extends Message> void change(
+            AuthCommand command, StreamObserver<T> out, T response) {
+        executor.proposeAuthChange(CallContext.current(), command, out, response);
     }
 
     @Override
     public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> out) {
-        change(
-                new AuthCommand.Enable(),
-                out,
-                header -> AuthEnableResponse.newBuilder().setHeader(header).build());
+        change(new AuthCommand.Enable(), out, AuthEnableResponse.getDefaultInstance());
     }
 
     @Override
     public void authDisable(AuthDisableRequest request, StreamObserver<AuthDisableResponse> out) {
-        change(
-                new AuthCommand.Disable(),
-                out,
-                header -> AuthDisableResponse.newBuilder().setHeader(header).build());
+        change(new AuthCommand.Disable(), out, AuthDisableResponse.getDefaultInstance());
     }
 
     @Override
     public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> out) {
-        readAuthState(
+        readAsRoot(
                 out,
-                this::checkRoot,
-                (header, state) ->
+                state ->
                         AuthStatusResponse.newBuilder()
-                                .setHeader(header)
                                 .setEnabled(state.enabled())
                                 .setAuthRevision(state.revision())
                                 .build());
     }
 
-    /**
-     * Responds from the users and roles after a linearizable read, unless {@code check} rejects the
-     * caller.
-     */
-    private <T extends MessageLite> void readAuthState(
-            StreamObserver<T> out,
-            BiFunction<Caller, AuthStore.State, @Nullable Refusal> check,
-            BiFunction<ResponseHeader, AuthStore.State, T> response) {
+    /** Responds from the users and roles after a linearizable read. {@code read} may throw. */
+    private <T extends Message> void readAuthState(
+            StreamObserver<T> out, BiFunction<Caller, AuthStore.State, T> read) {
         Caller caller = CallContext.current().caller();
-        executor.respondLinearizable(
+        executor.afterRead(
+                out, () -> executor.respond(out, read.apply(caller, auth.get().state())));
+    }
+
+    private <T extends Message> void readAsRoot(
+            StreamObserver<T> out, Function<AuthStore.State, T> read) {
+        readAuthState(
                 out,
-                () -> {
-                    AuthStore.State state = auth.get().state();
-                    Refusal refusal = check.apply(caller, state);
-                    if (refusal != null) {
-                        throw EtcdError.of(refusal).exception();
-                    }
-                    return response.apply(executor.header(), state);
+                (caller, state) -> {
+                    requireRoot(caller);
+                    return read.apply(state);
                 });
     }
 
-    private @Nullable Refusal checkRoot(Caller caller, AuthStore.State state) {
-        return auth.get().checkRoot(caller);
+    private void requireRoot(Caller caller) {
+        EtcdError.throwIfRefused(auth.get().checkRoot(caller));
     }
 
     /**
      * Like {@link #change}, but builds the command on a password thread. Callers other than root
      * are rejected before the costly hashing.
      */
-    private <T extends MessageLite> void changeWithPassword(
-            Supplier<AuthCommand> command,
-            StreamObserver<T> out,
-            Function<ResponseHeader, T> response) {
+    private <T extends Message> void changeWithPassword(
+            Supplier<AuthCommand> command, StreamObserver<T> out, T response) {
         CallContext call = CallContext.current();
         Refusal refusal = auth.get().checkRoot(call.caller());
         if (refusal != null) {
-            executor.rejectAuthChange(
-                    call, refusal, out, done -> response.apply(executor.header(done.revision())));
+            executor.rejectAuthChange(call, refusal, out, response);
         } else {
             passwords.submit(call, out, () -> change(command.get(), out, response));
         }
@@ -175,7 +152,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                                 request.getName(),
                                 noPassword ? "" : passwords.hash(request.getPassword())),
                 out,
-                header -> AuthUserAddResponse.newBuilder().setHeader(header).build());
+                AuthUserAddResponse.getDefaultInstance());
     }
 
     @Override
@@ -185,7 +162,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         changeWithPassword(
                 () -> new AuthCommand.ChangePassword(request.getName(), newPasswordHash(request)),
                 out,
-                header -> AuthUserChangePasswordResponse.newBuilder().setHeader(header).build());
+                AuthUserChangePasswordResponse.getDefaultInstance());
     }
 
     /** A request with neither a password nor a hash sets a hash that no password matches. */
@@ -204,7 +181,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         change(
                 new AuthCommand.DeleteUser(request.getName()),
                 out,
-                header -> AuthUserDeleteResponse.newBuilder().setHeader(header).build());
+                AuthUserDeleteResponse.getDefaultInstance());
     }
 
     /** Users may read their own record. */
@@ -213,31 +190,23 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         readAuthState(
                 out,
                 (caller, state) -> {
-                    Refusal refusal =
-                            caller.name().equals(request.getName())
-                                    ? null
-                                    : checkRoot(caller, state);
-                    return refusal == null && !state.users().containsKey(request.getName())
-                            ? Refusal.USER_NOT_FOUND
-                            : refusal;
-                },
-                (header, state) ->
-                        AuthUserGetResponse.newBuilder()
-                                .setHeader(header)
-                                .addAllRoles(
-                                        Objects.requireNonNull(state.users().get(request.getName()))
-                                                .roles())
-                                .build());
+                    if (!caller.name().equals(request.getName())) {
+                        requireRoot(caller);
+                    }
+                    AuthStore.User user = state.users().get(request.getName());
+                    if (user == null) {
+                        throw EtcdError.USER_NOT_FOUND.exception();
+                    }
+                    return AuthUserGetResponse.newBuilder().addAllRoles(user.roles()).build();
+                });
     }
 
     @Override
     public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> out) {
-        readAuthState(
+        readAsRoot(
                 out,
-                this::checkRoot,
-                (header, state) ->
+                state ->
                         AuthUserListResponse.newBuilder()
-                                .setHeader(header)
                                 .addAllUsers(state.users().keySet())
                                 .build());
     }
@@ -248,7 +217,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         change(
                 new AuthCommand.GrantRole(request.getUser(), request.getRole()),
                 out,
-                header -> AuthUserGrantRoleResponse.newBuilder().setHeader(header).build());
+                AuthUserGrantRoleResponse.getDefaultInstance());
     }
 
     @Override
@@ -257,7 +226,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         change(
                 new AuthCommand.RevokeRole(request.getName(), request.getRole()),
                 out,
-                header -> AuthUserRevokeRoleResponse.newBuilder().setHeader(header).build());
+                AuthUserRevokeRoleResponse.getDefaultInstance());
     }
 
     @Override
@@ -265,7 +234,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         change(
                 new AuthCommand.AddRole(request.getName()),
                 out,
-                header -> AuthRoleAddResponse.newBuilder().setHeader(header).build());
+                AuthRoleAddResponse.getDefaultInstance());
     }
 
     @Override
@@ -274,57 +243,47 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         change(
                 new AuthCommand.DeleteRole(request.getRole()),
                 out,
-                header -> AuthRoleDeleteResponse.newBuilder().setHeader(header).build());
+                AuthRoleDeleteResponse.getDefaultInstance());
     }
 
     /** Users may read the roles that they have. */
     @Override
     public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> out) {
-        String role = request.getRole();
-        readAuthState(
-                out,
-                (caller, state) -> {
-                    AuthStore.User user = state.users().get(caller.name());
-                    boolean own = user != null && user.roles().contains(role);
-                    Refusal refusal = own ? null : checkRoot(caller, state);
-                    return refusal == null && !state.permissions().containsKey(role)
-                            ? Refusal.ROLE_NOT_FOUND
-                            : refusal;
-                },
-                (header, state) -> {
-                    AuthRoleGetResponse.Builder response =
-                            AuthRoleGetResponse.newBuilder().setHeader(header);
-                    if (role.equals(AuthStore.ROOT)) {
-                        response.addPerm(
-                                permission(
-                                        new io.jangada.kv.auth.Permission(
-                                                Span.from(Key.EMPTY),
-                                                io.jangada.kv.auth.Permission.Type.READWRITE)));
-                    } else {
-                        state.permissions()
-                                .getOrDefault(role, List.of())
-                                .forEach(each -> response.addPerm(permission(each)));
-                    }
-                    return response.build();
-                });
+        readAuthState(out, (caller, state) -> describeRole(request.getRole(), caller, state));
     }
 
-    private static Permission permission(io.jangada.kv.auth.Permission permission) {
+    private AuthRoleGetResponse describeRole(String role, Caller caller, AuthStore.State state) {
+        AuthStore.User user = state.users().get(caller.name());
+        if (user == null || !user.roles().contains(role)) {
+            requireRoot(caller);
+        }
+        var granted = state.permissions().get(role);
+        if (granted == null) {
+            throw EtcdError.ROLE_NOT_FOUND.exception();
+        }
+        AuthRoleGetResponse.Builder response = AuthRoleGetResponse.newBuilder();
+        if (role.equals(AuthStore.ROOT)) {
+            response.addPerm(permission(Span.from(Key.EMPTY), Permission.Type.READWRITE.name()));
+        } else {
+            granted.forEach(each -> response.addPerm(permission(each.span(), each.type().name())));
+        }
+        return response.build();
+    }
+
+    private static Permission permission(Span span, String type) {
         return Permission.newBuilder()
-                .setPermType(Permission.Type.valueOf(permission.type().name()))
-                .setKey(ResponseMapper.bytes(permission.span().key().buffer()))
-                .setRangeEnd(ResponseMapper.bytes(permission.span().end().buffer()))
+                .setPermType(Permission.Type.valueOf(type))
+                .setKey(ResponseMapper.bytes(span.key().buffer()))
+                .setRangeEnd(ResponseMapper.bytes(span.end().buffer()))
                 .build();
     }
 
     @Override
     public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> out) {
-        readAuthState(
+        readAsRoot(
                 out,
-                this::checkRoot,
-                (header, state) ->
+                state ->
                         AuthRoleListResponse.newBuilder()
-                                .setHeader(header)
                                 .addAllRoles(state.permissions().keySet())
                                 .build());
     }
@@ -335,8 +294,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
             StreamObserver<AuthRoleGrantPermissionResponse> out) {
         Permission wanted = request.getPerm();
         if (!request.hasPerm() || wanted.getPermType() == Permission.Type.UNRECOGNIZED) {
-            out.onError(EtcdError.PERMISSION_NOT_GIVEN.exception());
-            return;
+            throw EtcdError.PERMISSION_NOT_GIVEN.exception();
         }
         var type = io.jangada.kv.auth.Permission.Type.valueOf(wanted.getPermType().name());
         change(
@@ -345,7 +303,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                         new io.jangada.kv.auth.Permission(
                                 RequestMapper.span(wanted.getKey(), wanted.getRangeEnd()), type)),
                 out,
-                header -> AuthRoleGrantPermissionResponse.newBuilder().setHeader(header).build());
+                AuthRoleGrantPermissionResponse.getDefaultInstance());
     }
 
     @Override
@@ -357,6 +315,6 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                         request.getRole(),
                         RequestMapper.span(request.getKey(), request.getRangeEnd())),
                 out,
-                header -> AuthRoleRevokePermissionResponse.newBuilder().setHeader(header).build());
+                AuthRoleRevokePermissionResponse.getDefaultInstance());
     }
 }

@@ -58,14 +58,14 @@ final class LoginHandler {
                     "the request is too large");
             out.onError(EtcdError.WRONG_PASSWORD.exception());
         } else {
-            LoginAttempt login = new LoginAttempt(CallContext.current(), request, out);
+            LoginAttempt login = new LoginAttempt(request, out);
             login.proceedAfter(login.delayNanos());
         }
     }
 
     private final class LoginAttempt {
-        private final CallContext call;
-        private final InetAddress from;
+        private final CallContext call = CallContext.current();
+        private final InetAddress from = call.clientAddress();
         private final String user;
         private final String password;
         private final StreamObserver<AuthenticateResponse> out;
@@ -77,11 +77,7 @@ final class LoginHandler {
         private volatile boolean waited;
 
         private LoginAttempt(
-                CallContext call,
-                AuthenticateRequest request,
-                StreamObserver<AuthenticateResponse> out) {
-            this.call = call;
-            this.from = call.clientAddress();
+                AuthenticateRequest request, StreamObserver<AuthenticateResponse> out) {
             this.user = request.getName();
             this.password = request.getPassword();
             this.out = out;
@@ -97,9 +93,7 @@ final class LoginHandler {
                 logFailure(user, from, "too many attempts");
                 out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
             } else if (delayNanos > 0) {
-                Future<?> _ =
-                        call.eventLoop()
-                                .schedule(this::onDelayElapsed, delayNanos, TimeUnit.NANOSECONDS);
+                Future<?> _ = call.schedule(this::onDelayElapsed, delayNanos, TimeUnit.NANOSECONDS);
             } else {
                 fallback.readOrFallBack(
                         LocalFallback.LOGIN,
@@ -145,8 +139,7 @@ final class LoginHandler {
 
         private void issueLocalToken(AuthStore.State state) {
             call.dismissClient(); // If it has other endpoints, its next login should go there.
-            out.onNext(response(tokens.local().issue(user, passwordHash(state, user))));
-            out.onCompleted();
+            respond(tokens.local().issue(user, passwordHash(state, user)));
         }
 
         /**
@@ -193,7 +186,7 @@ final class LoginHandler {
                                 throw EtcdError.WRONG_PASSWORD
                                         .exception(); // the password has changed
                             }
-                            return response(token);
+                            respond(token);
                         });
                 return;
             }
@@ -203,8 +196,11 @@ final class LoginHandler {
                         .withDescription("auth: token signing attempted with verify-only key")
                         .asRuntimeException();
             }
-            out.onNext(response(token));
-            out.onCompleted();
+            respond(token);
+        }
+
+        private void respond(String token) {
+            executor.respond(out, AuthenticateResponse.newBuilder().setToken(token).build());
         }
     }
 
@@ -218,12 +214,5 @@ final class LoginHandler {
     private static String passwordHash(AuthStore.State state, String user) {
         AuthStore.User known = state.users().get(user);
         return known == null ? "" : known.hash();
-    }
-
-    private AuthenticateResponse response(String token) {
-        return AuthenticateResponse.newBuilder()
-                .setHeader(executor.header())
-                .setToken(token)
-                .build();
     }
 }

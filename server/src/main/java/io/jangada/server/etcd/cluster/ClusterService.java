@@ -1,5 +1,7 @@
 package io.jangada.server.etcd.cluster;
 
+import com.google.protobuf.Message;
+
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.ClusterGrpc;
 import io.jangada.api.etcdserverpb.Member;
@@ -28,7 +30,6 @@ import io.jangada.transport.Addresses;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /** etcd's Cluster service: lists, adds, removes, updates and promotes members. */
@@ -45,24 +46,19 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     @Override
     public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> out) {
-        List<String> urls = normalizeUrls(request.getPeerURLsList());
-        if (urls.isEmpty()) {
-            out.onError(EtcdError.BAD_URLS.exception());
-            return;
-        }
+        List<String> urls = requireUrls(request.getPeerURLsList());
         ServerId id = newMemberId(Instant.now(), urls);
         change(
                 new MembershipChange.Add(id, urls, !request.getIsLearner()),
                 out,
-                configuration -> {
-                    List<Member> all = members(configuration);
+                all -> {
+                    Member added =
+                            all.stream()
+                                    .filter(one -> one.getID() == id.value())
+                                    .findAny()
+                                    .orElseThrow();
                     return MemberAddResponse.newBuilder()
-                            .setHeader(executor.header(0))
-                            .setMember(
-                                    all.stream()
-                                            .filter(one -> one.getID() == id.value())
-                                            .findAny()
-                                            .orElseThrow())
+                            .setMember(added)
                             .addAllMembers(all)
                             .build();
                 });
@@ -71,70 +67,53 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
     @Override
     public void memberRemove(
             MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> out) {
-        if (request.getID() == 0) {
-            out.onError(EtcdError.MEMBER_NOT_FOUND.exception());
-            return;
-        }
         change(
-                new MembershipChange.Remove(new ServerId(request.getID())),
+                new MembershipChange.Remove(requireId(request.getID())),
                 out,
-                configuration ->
-                        MemberRemoveResponse.newBuilder()
-                                .setHeader(executor.header(0))
-                                .addAllMembers(members(configuration))
-                                .build());
+                all -> MemberRemoveResponse.newBuilder().addAllMembers(all).build());
     }
 
     @Override
     public void memberUpdate(
             MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> out) {
-        List<String> urls = normalizeUrls(request.getPeerURLsList());
-        if (urls.isEmpty()) {
-            out.onError(EtcdError.BAD_URLS.exception());
-            return;
-        }
-        if (request.getID() == 0) {
-            out.onError(EtcdError.MEMBER_NOT_FOUND.exception());
-            return;
-        }
+        List<String> urls = requireUrls(request.getPeerURLsList());
         change(
-                new MembershipChange.Move(new ServerId(request.getID()), urls),
+                new MembershipChange.Move(requireId(request.getID()), urls),
                 out,
-                configuration ->
-                        MemberUpdateResponse.newBuilder()
-                                .setHeader(executor.header(0))
-                                .addAllMembers(members(configuration))
-                                .build());
+                all -> MemberUpdateResponse.newBuilder().addAllMembers(all).build());
     }
 
     @Override
     public void memberPromote(
             MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> out) {
-        if (request.getID() == 0) {
-            out.onError(EtcdError.MEMBER_NOT_FOUND.exception());
-            return;
-        }
         change(
-                new MembershipChange.Promote(new ServerId(request.getID()), true),
+                new MembershipChange.Promote(requireId(request.getID()), true),
                 out,
-                configuration ->
-                        MemberPromoteResponse.newBuilder()
-                                .setHeader(executor.header(0))
-                                .addAllMembers(members(configuration))
-                                .build());
+                all -> MemberPromoteResponse.newBuilder().addAllMembers(all).build());
     }
 
-    <T> void change(
-            MembershipChange change, StreamObserver<T> out, Function<Members, T> toResponse) {
-        Executor eventLoop = CallContext.current().eventLoop();
+    <T extends Message> void change(
+            MembershipChange change, StreamObserver<T> out, Function<List<Member>, T> toBody) {
+        CallContext call = CallContext.current();
         memberChanges.execute(
                 change,
-                configuration ->
-                        eventLoop.execute(() -> {
-                            out.onNext(toResponse.apply(configuration));
-                            out.onCompleted();
-                        }),
-                refusal -> eventLoop.execute(() -> out.onError(refusal.exception())));
+                next -> call.execute(() -> executor.respond(out, 0, toBody.apply(members(next)))),
+                refusal -> call.execute(() -> out.onError(refusal.exception())));
+    }
+
+    static ServerId requireId(long id) {
+        if (id == 0) {
+            throw EtcdError.MEMBER_NOT_FOUND.exception();
+        }
+        return new ServerId(id);
+    }
+
+    private static List<String> requireUrls(List<String> texts) {
+        List<String> urls = normalizeUrls(texts);
+        if (urls.isEmpty()) {
+            throw EtcdError.BAD_URLS.exception();
+        }
+        return urls;
     }
 
     /**
@@ -178,7 +157,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .build();
     }
 
-    List<Member> members(Members configuration) {
+    private List<Member> members(Members configuration) {
         return memberView.entries(configuration).stream().map(ClusterService::member).toList();
     }
 

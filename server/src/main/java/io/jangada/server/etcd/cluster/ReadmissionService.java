@@ -32,16 +32,10 @@ public final class ReadmissionService extends AdminGrpc.AdminImplBase {
     @Override
     public void memberReadmit(
             MemberReadmitRequest request, StreamObserver<MemberReadmitResponse> out) {
-        if (request.getID() == 0
-                || !executor.replica()
-                        .memberView()
-                        .members()
-                        .all()
-                        .contains(new ServerId(request.getID()))) {
-            out.onError(EtcdError.MEMBER_NOT_FOUND.exception());
-            return;
+        ServerId id = ClusterService.requireId(request.getID());
+        if (!executor.replica().memberView().members().all().contains(id)) {
+            throw EtcdError.MEMBER_NOT_FOUND.exception();
         }
-        ServerId id = new ServerId(request.getID());
         switch (plan(id)) {
             case ReadmissionPlan.Rejected(String reason) ->
                     out.onError(
@@ -52,11 +46,7 @@ public final class ReadmissionService extends AdminGrpc.AdminImplBase {
                     cluster.change(
                             new MembershipChange.Readmit(id, readmission),
                             out,
-                            configuration ->
-                                    MemberReadmitResponse.newBuilder()
-                                            .setHeader(executor.header(0))
-                                            .addAllMembers(cluster.members(configuration))
-                                            .build());
+                            all -> MemberReadmitResponse.newBuilder().addAllMembers(all).build());
         }
     }
 

@@ -39,7 +39,7 @@ final class KvRead {
     /** What a result on disk keeps of each pair; see {@link StoredPairs}. */
     private static final int INDEX_BYTES_PER_KEY = 16;
 
-    private final KvResponder<?> responder;
+    private final KvResponder responder;
     private final CallContext call;
     private final Operation operation;
     private final Caller caller;
@@ -52,7 +52,7 @@ final class KvRead {
     /**
      * @param operation a valid {@link Range} or read-only {@link Txn}
      */
-    KvRead(KvResponder<?> responder, Operation operation) {
+    KvRead(KvResponder responder, Operation operation) {
         this.responder = responder;
         this.call = responder.call;
         this.operation = operation;
@@ -73,7 +73,7 @@ final class KvRead {
     /** Starts the read from any thread. */
     void start() {
         if (singleKeys) {
-            call.eventLoop().execute(this::startOnEventLoop);
+            call.execute(this::startOnEventLoop);
         } else {
             startOnEventLoop();
         }

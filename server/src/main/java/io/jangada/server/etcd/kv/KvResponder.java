@@ -5,12 +5,12 @@ import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.StoredPairs;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
+import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.ResultMemory;
@@ -20,29 +20,23 @@ import io.jangada.server.streaming.MessageLayout;
 import io.jangada.server.streaming.StreamedMessage;
 
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 
 /**
  * Turns the result of one unary call into its response: a protobuf object if it is small, and
  * otherwise a streamed message. Used by one thread at a time.
  */
-final class KvResponder<T extends Message> {
+final class KvResponder {
     final CallContext call = CallContext.current();
     final RequestExecutor executor;
-    final StreamObserver<T> out;
-
-    private final BiFunction<ResponseHeader, Result.Answer, T> toMessage;
+    final StreamObserver<Message> out;
 
     /** A response that is ready to be sent once {@code bytes} are reserved for it. */
     record Streamed(StreamedMessage message, long bytes) {}
 
-    KvResponder(
-            RequestExecutor executor,
-            StreamObserver<T> out,
-            BiFunction<ResponseHeader, Result.Answer, T> toMessage) {
+    @SuppressWarnings("unchecked") // The kind of a result follows from the call's method.
+    KvResponder(RequestExecutor executor, StreamObserver<? extends Message> out) {
         this.executor = executor;
-        this.out = out;
-        this.toMessage = toMessage;
+        this.out = (StreamObserver<Message>) out;
     }
 
     /** Returns whether the response to {@code result} is sent as one object. */
@@ -56,8 +50,7 @@ final class KvResponder<T extends Message> {
     }
 
     void sendWhole(Result.Answer result) {
-        T message = toMessage.apply(executor.header(result.revision()), result);
-        out.onNext(message);
+        out.onNext(ResponseMapper.of(executor.header(result.revision()), result));
         out.onCompleted();
     }
 

@@ -16,26 +16,19 @@ import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RangeStreamResponse;
-import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.kv.Command;
+import io.jangada.kv.Compact;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Range;
-import io.jangada.kv.Refusal;
-import io.jangada.kv.Result;
 import io.jangada.kv.Rules;
 import io.jangada.kv.Txn;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.RequestMapper;
-import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.state.CompactionProgress;
 import io.jangada.server.etcd.state.EtcdError;
-
-import org.jspecify.annotations.Nullable;
-
-import java.util.function.BiFunction;
 
 /**
  * etcd's KV service. Writes go through the Raft log. Reads bypass it, and are linearizable unless
@@ -52,32 +45,24 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> out) {
-        write(
-                RequestMapper.put(request),
-                out,
-                (header, result) -> ResponseMapper.put(header, (Result.PutResult) result));
+        write(RequestMapper.put(request), out);
     }
 
     @Override
     public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> out) {
-        write(
-                RequestMapper.delete(request),
-                out,
-                (header, result) -> ResponseMapper.delete(header, (Result.DeleteResult) result));
+        write(RequestMapper.delete(request), out);
     }
 
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> out) {
         CallContext call = CallContext.current();
         executor.proposeStep(
-                call,
-                RequestMapper.compact(request),
-                out,
+                new Compact(request.getRevision()),
+                out::onError,
                 result -> {
                     Runnable respond = () -> respondCompacted(result.revision(), out);
                     if (request.getPhysical()) {
-                        compactions.whenDeleted(
-                                request.getRevision(), () -> call.eventLoop().execute(respond));
+                        compactions.whenDeleted(request.getRevision(), () -> call.execute(respond));
                     } else {
                         respond.run();
                     }
@@ -85,107 +70,62 @@ public final class KvService extends KVGrpc.KVImplBase {
     }
 
     private void respondCompacted(long revision, StreamObserver<CompactionResponse> out) {
-        out.onNext(CompactionResponse.newBuilder().setHeader(executor.header(revision)).build());
-        out.onCompleted();
+        executor.respond(out, revision, CompactionResponse.getDefaultInstance());
     }
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
-        Range range = parseRange(request, out);
-        if (range == null) {
-            return;
-        }
-        read(
-                request.getSerializable(),
-                range,
-                out,
-                (header, result) -> ResponseMapper.range(header, (Result.RangeResult) result));
+        read(request.getSerializable(), parseRange(request), out);
     }
 
     @Override
     public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> out) {
-        Range range = parseRange(request, out);
-        if (range == null) {
-            return;
-        }
+        Range range = parseRange(request);
         if (!range.sort().isByKey()) {
-            out.onError(unimplemented("RangeStream does not support custom sort orders"));
-        } else if (!range.filter().isNone()) {
-            out.onError(unimplemented("RangeStream does not support revision filters"));
+            throw unimplemented("RangeStream does not support custom sort orders");
+        }
+        if (!range.filter().isNone()) {
+            throw unimplemented("RangeStream does not support revision filters");
+        }
+        RangeStream stream =
+                new RangeStream(
+                        executor, range, (ServerCallStreamObserver<RangeStreamResponse>) out);
+        if (request.getSerializable()) {
+            stream.start();
         } else {
-            stream(range, request.getSerializable(), out);
+            executor.afterRead(CallContext.current(), stream::fail, stream::start);
         }
     }
 
-    /** Converts and validates the request. Returns null after sending an error to {@code out}. */
-    private static @Nullable Range parseRange(RangeRequest request, StreamObserver<?> out) {
-        try {
-            Range range = RequestMapper.range(request);
-            Refusal refusal = Rules.check(range);
-            if (refusal == null) {
-                return range;
-            }
-            out.onError(EtcdError.of(refusal).exception());
-        } catch (StatusRuntimeException malformed) {
-            out.onError(malformed);
-        }
-        return null;
+    /** Converts and validates the request. */
+    private static Range parseRange(RangeRequest request) {
+        Range range = RequestMapper.range(request);
+        EtcdError.throwIfRefused(Rules.check(range));
+        return range;
     }
 
     private static StatusRuntimeException unimplemented(String description) {
         return Status.UNIMPLEMENTED.withDescription(description).asRuntimeException();
     }
 
-    private void stream(
-            Range range, boolean serializable, StreamObserver<RangeStreamResponse> out) {
-        CallContext call = CallContext.current();
-        RangeStream stream =
-                new RangeStream(
-                        executor, range, (ServerCallStreamObserver<RangeStreamResponse>) out);
-
-        if (serializable) {
-            stream.start();
-        } else {
-            executor.afterRead(call, stream::fail, stream::start);
-        }
-    }
-
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> out) {
-        Txn txn;
-        try {
-            txn = RequestMapper.txn(request);
-        } catch (StatusRuntimeException malformed) {
-            out.onError(malformed);
-            return;
+        Txn txn = RequestMapper.txn(request);
+        if (txn.isReadOnly()) {
+            EtcdError.throwIfRefused(Rules.check(txn, executor.limits()));
+            read(RequestMapper.isSerializable(request), txn, out);
+        } else {
+            write(txn, out);
         }
-        BiFunction<ResponseHeader, Result.Answer, TxnResponse> toResponse =
-                (header, result) -> ResponseMapper.txn(header, (Result.TxnResult) result);
-        if (!txn.isReadOnly()) {
-            write(txn, out, toResponse);
-            return;
-        }
-        Refusal refusal = Rules.check(txn, executor.limits());
-        if (refusal != null) {
-            out.onError(EtcdError.of(refusal).exception());
-            return;
-        }
-        read(RequestMapper.isSerializable(request), txn, out, toResponse);
     }
 
-    private <T extends Message> void write(
-            Command command,
-            StreamObserver<T> out,
-            BiFunction<ResponseHeader, Result.Answer, T> toResponse) {
-        new KvWrite(new KvResponder<>(executor, out, toResponse)).propose(command);
+    private void write(Command command, StreamObserver<? extends Message> out) {
+        new KvWrite(new KvResponder(executor, out)).propose(command);
     }
 
-    private <T extends Message> void read(
-            boolean serializable,
-            Operation operation,
-            StreamObserver<T> out,
-            BiFunction<ResponseHeader, Result.Answer, T> toResponse) {
-        KvRead read = new KvRead(new KvResponder<>(executor, out, toResponse), operation);
+    private void read(
+            boolean serializable, Operation operation, StreamObserver<? extends Message> out) {
+        KvRead read = new KvRead(new KvResponder(executor, out), operation);
         if (serializable) {
             read.startOnEventLoop();
         } else {

@@ -9,7 +9,6 @@ import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Store;
 import io.jangada.kv.StoredPairs;
 import io.jangada.server.etcd.rpc.CallContext;
-import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.SessionRequest;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.ActiveStore;
@@ -23,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * One put, delete or writing transaction, from its proposal to its response. The limits on memory
  * affect only the response, never what the command does. Used by one thread at a time.
  */
-final class KvWrite implements RequestExecutor.ResultHandler {
+final class KvWrite {
     /** A result up to this size is covered by its call. */
     private static final long SHORT_RESULT_BYTES = CallMemory.INCLUDED_BYTES;
 
-    private final KvResponder<?> responder;
+    private final KvResponder responder;
     private final CallContext call;
     private final CallMemory memory;
 
@@ -42,7 +41,7 @@ final class KvWrite implements RequestExecutor.ResultHandler {
 
     private long loadedResponseBytes;
 
-    KvWrite(KvResponder<?> responder) {
+    KvWrite(KvResponder responder) {
         this.responder = responder;
         this.call = responder.call;
         this.memory = call.memory();
@@ -51,14 +50,14 @@ final class KvWrite implements RequestExecutor.ResultHandler {
     }
 
     void propose(Command command) {
-        responder.executor.proposeWithHandler(call, command, responder.out, this);
+        responder.executor.proposeUnloaded(
+                call, command, responder.out::onError, this::admit, this::handle);
     }
 
     /**
      * Reserves the result's memory, which would otherwise be uncounted while an event loop lags.
      */
-    @Override
-    public Result.Answer admit(Result.Answer result) {
+    private Result.Answer admit(Result.Answer result) {
         if (isShort(result)) {
             return result;
         }
@@ -117,8 +116,7 @@ final class KvWrite implements RequestExecutor.ResultHandler {
         return ResultBudget.bytesOf(result) <= SHORT_RESULT_BYTES;
     }
 
-    @Override
-    public void handle(Result.Answer result) {
+    private void handle(Result.Answer result) {
         UnloadedResult kept = unloaded;
         if (kept != null) {
             Runnable load =
@@ -152,7 +150,7 @@ final class KvWrite implements RequestExecutor.ResultHandler {
                     call.runInContext(reserved ? send : () -> reportWithoutResponse(result));
                 };
         if (memory.resizeOrWait(memory.response(), bytes, listener)) {
-            call.eventLoop().execute(send);
+            call.execute(send);
         }
     }
 

@@ -73,8 +73,8 @@ final class RangeStream {
         this.remainingSpan = range.span();
         this.remainingLimit = range.limit() > 0 ? range.limit() : Long.MAX_VALUE;
         this.revision = range.revision();
-        out.setOnReadyHandler(() -> call.eventLoop().execute(this::readNextIfReady));
-        out.setOnCancelHandler(() -> call.eventLoop().execute(() -> ended = true));
+        out.setOnReadyHandler(() -> call.execute(this::readNextIfReady));
+        out.setOnCancelHandler(() -> call.execute(() -> ended = true));
     }
 
     /** Starts the stream. The local store must already be recent enough for the request. */
@@ -118,17 +118,14 @@ final class RangeStream {
                 ResultMemory.heapBytes(pairs, strategy)
                         + StreamedMessage.workingBytes(layout, call.isJson());
         if (reservation.reserveOrReadAgain(bytes)) {
-            call.eventLoop().execute(() -> send(chunk, layout));
+            call.execute(() -> send(chunk, layout));
         }
     }
 
     private Chunk readChunk() {
         Store store = executor.replica().store();
         // A permission may be revoked between two chunks.
-        Refusal refusal = executor.guard().checkOperation(call.caller(), range, store);
-        if (refusal != null) {
-            throw EtcdError.of(refusal).exception();
-        }
+        EtcdError.throwIfRefused(executor.guard().checkOperation(call.caller(), range, store));
         try (Pin pin = store.pin(revision)) {
             if (pin == null) {
                 throw EtcdError.COMPACTED.exception();
@@ -191,7 +188,7 @@ final class RangeStream {
                         layout,
                         executor.readers().executor(),
                         StoreReaders::statusOf,
-                        () -> call.eventLoop().execute(this::onChunkEncoded));
+                        () -> call.execute(this::onChunkEncoded));
         message.sendTo(out);
         chunk.advance.run();
     }

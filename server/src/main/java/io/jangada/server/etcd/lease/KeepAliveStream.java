@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 
 /** A keep-alive stream. Unlike a watch stream, it ends when the client half-closes it. */
 final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
@@ -47,7 +46,6 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private final LeaseRenewalBatcher renewals;
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> out;
     private final CallContext call;
-    private final Executor loop;
     private final Runnable stop;
 
     // Owned by the event loop.
@@ -76,9 +74,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         this.out = (ServerCallStreamObserver<LeaseKeepAliveResponse>) out;
         this.call = CallContext.current();
         this.memory = new RenewalMemory(call.memory().client());
-        this.loop = call.eventLoop();
-        this.stop = () -> loop.execute(() -> fail(EtcdError.STOPPED));
-        this.out.setOnCancelHandler(() -> loop.execute(this::end));
+        this.stop = () -> call.execute(() -> fail(EtcdError.STOPPED.exception()));
+        this.out.setOnCancelHandler(() -> call.execute(this::end));
         this.out.disableAutoRequest();
         this.out.setOnReadyHandler(this::resumeReading);
         call.whenEnded(() -> {
@@ -97,7 +94,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         Store store = executor.replica().store();
         Caller caller = call.callerOrNull();
         if (caller == null && executor.guard().isEnabled()) {
-            fail(EtcdError.INVALID_TOKEN);
+            fail(EtcdError.INVALID_TOKEN.exception());
             return;
         }
         // As in etcd, the header has the revision from before the renewal.
@@ -124,7 +121,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             renew(renewal);
             return;
         }
-        loop.execute(() -> {
+        call.execute(() -> {
             unanswered--;
             fail(status.asRuntimeException());
             resumeReading();
@@ -144,7 +141,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private void renew(Renewal renewal) {
         long startNanos = System.nanoTime();
         renewals.renew(
-                renewal.id, seconds -> loop.execute(() -> onResult(renewal, seconds, startNanos)));
+                renewal.id, seconds -> call.execute(() -> onResult(renewal, seconds, startNanos)));
     }
 
     /** A timeout ends the stream only if the leader has answered none of its renewals meanwhile. */
@@ -210,7 +207,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         while (!ended && !inFlight.isEmpty() && inFlight.getFirst().hasResult) {
             Renewal renewal = inFlight.removeFirst();
             if (renewal.seconds == LeaseRenewalBatcher.UNKNOWN) {
-                fail(EtcdError.TIMED_OUT);
+                fail(EtcdError.TIMED_OUT.exception());
                 return;
             }
             if (!renewal.sent) {
@@ -218,10 +215,6 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             }
         }
         endIfDone();
-    }
-
-    private void fail(EtcdError error) {
-        fail(error.exception());
     }
 
     private void fail(Throwable error) {

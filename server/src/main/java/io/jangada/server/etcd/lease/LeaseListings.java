@@ -23,18 +23,12 @@ import java.util.List;
  * streamed. The methods may wait for the disk, and throw the error of their call. One instance
  * serves one attempt of a call.
  */
-final class LeaseListings {
+record LeaseListings(ResponseReservation reservation) {
     /** The most leases in a response that is sent as one object. */
     private static final int WHOLE_LEASES_MAX = 1000;
 
     /** The heap of one element of such a response, beyond its encoding. */
     private static final int ELEMENT_BYTES = 128;
-
-    private final ResponseReservation reservation;
-
-    LeaseListings(ResponseReservation reservation) {
-        this.reservation = reservation;
-    }
 
     /** Sends {@code head} with the keys of its lease. */
     void sendKeys(

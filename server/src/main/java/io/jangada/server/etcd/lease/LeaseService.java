@@ -16,8 +16,6 @@ import io.jangada.database.internal.timer.LeaseExpirer;
 import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
-import io.jangada.kv.Refusal;
-import io.jangada.kv.Result;
 import io.jangada.kv.Store;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.OpenCalls;
@@ -30,9 +28,7 @@ import io.jangada.server.memory.Reservation;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
 
 /** etcd's Lease service. The keys attached to a lease are deleted when it expires or is revoked. */
 public final class LeaseService extends LeaseGrpc.LeaseImplBase {
@@ -52,14 +48,14 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                         ? request.getID()
                         : session == null ? newId() : session.derivedId();
         long ttl = Math.max(renewals.ttlSecondsMin(), request.getTTL());
-        Function<Result.Answer, LeaseGrantResponse> toResponse =
-                result ->
-                        LeaseGrantResponse.newBuilder()
-                                .setHeader(executor.header(result.revision()))
-                                .setID(id)
-                                .setTTL(session == null ? ttl : grantedTtl(request, id, ttl))
-                                .build();
-        executor.propose(new LeaseGrant(id, ttl), out, toResponse);
+        executor.proposeStep(
+                new LeaseGrant(id, ttl),
+                out::onError,
+                result -> {
+                    long granted = session == null ? ttl : grantedTtl(request, id, ttl);
+                    var body = LeaseGrantResponse.newBuilder().setID(id).setTTL(granted);
+                    executor.respond(out, result.revision(), body.build());
+                });
     }
 
     /**
@@ -79,12 +75,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> out) {
         executor.propose(
-                new LeaseRevoke(request.getID(), 0),
-                out,
-                result ->
-                        LeaseRevokeResponse.newBuilder()
-                                .setHeader(executor.header(result.revision()))
-                                .build());
+                new LeaseRevoke(request.getID(), 0), out, LeaseRevokeResponse.getDefaultInstance());
     }
 
     @Override
@@ -100,19 +91,14 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     public void leaseTimeToLive(
             LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> out) {
         CallContext call = CallContext.current();
-        Refusal refusal = executor.checkAuthenticated(call.caller());
-        if (refusal != null) {
-            out.onError(EtcdError.of(refusal).exception());
-            return;
-        }
-        Executor loop = call.eventLoop();
+        EtcdError.throwIfRefused(executor.checkAuthenticated(call.caller()));
         Reservation callMemory = call.memory().detachCall();
         renewals.timeToLive(
                 request.getID(),
                 seconds -> {
                     call.whenEnded(callMemory::close);
                     if (seconds == LeaseRenewalBatcher.UNKNOWN) {
-                        loop.execute(() -> out.onError(EtcdError.TIMED_OUT.exception()));
+                        call.execute(() -> out.onError(EtcdError.TIMED_OUT.exception()));
                         return;
                     }
                     // The leader has the lease. Wait until this member's store has it too.
@@ -165,10 +151,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     /** Throws the call's error unless its user may read all keys of these leases. */
     private void checkRead(CallContext call, List<Long> leases, Store store) {
-        Refusal refusal = executor.guard().checkLeaseRead(call.caller(), leases, store);
-        if (refusal != null) {
-            throw EtcdError.of(refusal).exception();
-        }
+        EtcdError.throwIfRefused(executor.guard().checkLeaseRead(call.caller(), leases, store));
     }
 
     @Override

@@ -17,8 +17,6 @@ import io.jangada.kv.StoredEvents;
 import io.jangada.kv.Value;
 import io.jangada.kv.Watcher;
 import io.jangada.kv.auth.Caller;
-import io.jangada.node.ReadOutcome;
-import io.jangada.node.Reason;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
@@ -35,7 +33,7 @@ import io.jangada.server.memory.Reservation;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * An Observe call: streams the current leader of an election and each value that it proclaims. A
@@ -54,8 +52,6 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
     private final ServerCallStreamObserver<LeaderResponse> out;
     private final Span span;
     private final CallContext call = CallContext.current();
-    private final Executor loop;
-    private final Executor reader;
 
     private Caller caller;
     private @Nullable CandidateListener listener;
@@ -88,21 +84,19 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         this.out = (ServerCallStreamObserver<LeaderResponse>) client;
         this.span = LockWaiter.keysUnder(name);
         this.caller = call.caller();
-        this.loop = call.eventLoop();
-        this.reader = call.blockingExecutor();
-        out.setOnReadyHandler(() -> loop.execute(this::flush));
-        out.setOnCancelHandler(() -> loop.execute(this::end));
+        out.setOnReadyHandler(() -> call.execute(this::flush));
+        out.setOnCancelHandler(() -> call.execute(this::end));
         dispatcher.register(this);
     }
 
     @Override
     public void stop() {
-        loop.execute(() -> fail(EtcdError.STOPPED));
+        call.execute(() -> fail(EtcdError.STOPPED));
     }
 
     @Override
     public void checkPermissions() {
-        loop.execute(this::enforcePermission);
+        call.execute(this::enforcePermission);
     }
 
     /** Returns whether the caller may still observe the election, and ends the call if not. */
@@ -120,49 +114,34 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
             fail(OpenCalls.noRoom(call));
             return;
         }
-        call.whenEnded(() -> loop.execute(this::end));
+        call.whenEnded(() -> call.execute(this::end));
         readLeader();
     }
 
     /** Reads the current leader and watches for changes from that revision on. */
     private void readLeader() {
-        Caller currentCaller = caller;
-        executor.replica()
-                .read(outcome -> {
-                    switch (outcome) {
-                        case ReadOutcome.Ready _ ->
-                                reader.execute(() -> loop.execute(read(currentCaller)));
-                        case ReadOutcome.Refused(Reason reason) ->
-                                loop.execute(() -> fail(EtcdError.of(reason)));
-                    }
-                });
-    }
-
-    /** Reads the leader's key, and returns the next step for the event loop. */
-    private Runnable read(Caller user) {
-        try {
-            Result found = readLeaderKey(executor, user, span);
-            return () -> onLeaderRead(found);
-        } catch (RuntimeException | OutOfMemoryError fault) {
-            Status status = StoreReaders.statusOf(fault);
-            return () -> fail(status);
-        }
+        Caller user = caller;
+        Supplier<Result.RangeResult> read = () -> readLeaderKey(executor, user, span);
+        executor.afterRead(
+                call,
+                this::fail,
+                () ->
+                        StoreReaders.readThen(
+                                call, call.blockingExecutor(), read, this::watchFrom, this::fail));
     }
 
     /** Reads the oldest of the candidates' keys. The caller needs permission to read them all. */
-    static Result readLeaderKey(RequestExecutor executor, Caller caller, Span candidates) {
+    static Result.RangeResult readLeaderKey(
+            RequestExecutor executor, Caller caller, Span candidates) {
         Range.Sort sort = new Range.Sort(Range.Order.ASCENDING, Range.Target.CREATE);
         Range oldest = Range.of(candidates).sort(sort).limit(1);
         Store store = executor.replica().store();
-        Refusal refusal = executor.guard().checkOperation(caller, oldest, store);
-        return refusal != null ? refusal : store.range(oldest);
-    }
-
-    private void onLeaderRead(Result result) {
-        switch (result) {
-            case Refusal refusal -> fail(EtcdError.of(refusal));
-            case Result.Answer range -> watchFrom((Result.RangeResult) range);
+        EtcdError.throwIfRefused(executor.guard().checkOperation(caller, oldest, store));
+        Result result = store.range(oldest);
+        if (result instanceof Refusal refusal) {
+            throw EtcdError.of(refusal).exception();
         }
+        return (Result.RangeResult) result;
     }
 
     private void watchFrom(Result.RangeResult found) {
@@ -196,7 +175,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
 
         @Override
         public boolean events(List<Event> events, long revision) {
-            loop.execute(() -> events.forEach(event -> onKeyChanged(this, event.kv(), revision)));
+            call.execute(() -> events.forEach(event -> onKeyChanged(this, event.kv(), revision)));
             return true;
         }
 
@@ -204,13 +183,13 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         @Override
         public boolean largeEvents(StoredEvents events, long revision) {
             events.close();
-            loop.execute(() -> restart(this));
+            call.execute(() -> restart(this));
             return true;
         }
 
         @Override
         public void compacted(long compactRevision) {
-            loop.execute(() -> restart(this));
+            call.execute(() -> restart(this));
         }
     }
 
@@ -275,7 +254,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         } else if (behind) {
             behind = false;
             responses.clear();
-            if (responses.resizeOrWait(cost(wantedBytes), () -> loop.execute(this::readLeader))) {
+            if (responses.resizeOrWait(cost(wantedBytes), () -> call.execute(this::readLeader))) {
                 readLeader();
             }
         } else if (wantedBytes == 0) {

@@ -20,7 +20,6 @@ import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
-import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Span;
 import io.jangada.kv.Txn;
@@ -29,10 +28,10 @@ import io.jangada.kv.auth.Caller;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseMapper;
-import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * etcd's Election service for clients. The earliest candidate leads until it resigns or its lease
@@ -53,36 +52,24 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> out) {
         ByteString name = request.getName(); // The call must not keep the rest of the request.
-        new LockWaiter(
-                        executor,
-                        dispatcher,
-                        claims,
-                        out,
-                        name,
-                        request.getValue(),
-                        acquired -> {
-                            LeaderKey leader =
-                                    LeaderKey.newBuilder()
-                                            .setName(name)
-                                            .setKey(acquired.key())
-                                            .setRev(acquired.created())
-                                            .setLease(acquired.lease())
-                                            .build();
-                            out.onNext(
-                                    CampaignResponse.newBuilder()
-                                            .setHeader(executor.header(acquired.revision()))
-                                            .setLeader(leader)
-                                            .build());
-                            out.onCompleted();
-                        })
+        Consumer<LockWaiter.Acquired> respond =
+                acquired -> {
+                    CampaignResponse.Builder body = CampaignResponse.newBuilder();
+                    body.getLeaderBuilder()
+                            .setName(name)
+                            .setKey(acquired.key())
+                            .setRev(acquired.created())
+                            .setLease(acquired.lease());
+                    executor.respond(out, acquired.revision(), body.build());
+                };
+        new LockWaiter(executor, dispatcher, claims, out, name, request.getValue(), respond)
                 .start(request.getLease());
     }
 
     @Override
     public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> out) {
         if (!request.hasLeader()) {
-            out.onError(noLeaderKey());
-            return;
+            throw noLeaderKey();
         }
         LeaderKey leader = request.getLeader();
         Value value = Value.copyOf(request.getValue().asReadOnlyByteBuffer());
@@ -91,16 +78,12 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         // never expire.
         Put put = new Put(key(leader), value, lease, false, false, lease == 0);
         executor.proposeStep(
-                CallContext.current(),
                 whileLeader(leader, put),
-                out,
+                out::onError,
                 result -> {
                     if (((Result.TxnResult) result).succeeded()) {
-                        out.onNext(
-                                ProclaimResponse.newBuilder()
-                                        .setHeader(executor.header(result.revision()))
-                                        .build());
-                        out.onCompleted();
+                        executor.respond(
+                                out, result.revision(), ProclaimResponse.getDefaultInstance());
                     } else {
                         out.onError(unknown("election: not leader"));
                     }
@@ -111,17 +94,13 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     @Override
     public void resign(ResignRequest request, StreamObserver<ResignResponse> out) {
         if (!request.hasLeader()) {
-            out.onError(noLeaderKey());
-            return;
+            throw noLeaderKey();
         }
         LeaderKey leader = request.getLeader();
         executor.propose(
                 whileLeader(leader, DeleteRange.of(Span.of(key(leader)))),
                 out,
-                result ->
-                        ResignResponse.newBuilder()
-                                .setHeader(executor.header(result.revision()))
-                                .build());
+                ResignResponse.getDefaultInstance());
     }
 
     private static Key key(LeaderKey leader) {
@@ -146,11 +125,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
                 out,
                 () -> {
                     Span candidates = LockWaiter.keysUnder(request.getName());
-                    Result result = ElectionObserver.readLeaderKey(executor, caller, candidates);
-                    if (result instanceof Refusal refusal) {
-                        throw EtcdError.of(refusal).exception();
-                    }
-                    Result.RangeResult found = (Result.RangeResult) result;
+                    var found = ElectionObserver.readLeaderKey(executor, caller, candidates);
                     if (found.kvs().isEmpty()) {
                         throw unknown("election: no leader");
                     }

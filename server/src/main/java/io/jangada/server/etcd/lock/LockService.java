@@ -12,6 +12,8 @@ import io.jangada.kv.Span;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 
+import java.util.function.Consumer;
+
 /** etcd's Lock service, for clients that do not build locks from keys and leases themselves. */
 public final class LockService extends LockGrpc.LockImplBase {
     private final RequestExecutor executor;
@@ -26,21 +28,13 @@ public final class LockService extends LockGrpc.LockImplBase {
 
     @Override
     public void lock(LockRequest request, StreamObserver<LockResponse> out) {
-        new LockWaiter(
-                        executor,
-                        dispatcher,
-                        claims,
-                        out,
-                        request.getName(),
-                        null,
-                        acquired -> {
-                            out.onNext(
-                                    LockResponse.newBuilder()
-                                            .setHeader(executor.header(acquired.revision()))
-                                            .setKey(acquired.key())
-                                            .build());
-                            out.onCompleted();
-                        })
+        Consumer<LockWaiter.Acquired> respond =
+                acquired ->
+                        executor.respond(
+                                out,
+                                acquired.revision(),
+                                LockResponse.newBuilder().setKey(acquired.key()).build());
+        new LockWaiter(executor, dispatcher, claims, out, request.getName(), null, respond)
                 .start(request.getLease());
     }
 
@@ -48,12 +42,6 @@ public final class LockService extends LockGrpc.LockImplBase {
     @Override
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> out) {
         Key key = Key.copyOf(request.getKey().asReadOnlyByteBuffer());
-        executor.propose(
-                DeleteRange.of(Span.of(key)),
-                out,
-                result ->
-                        UnlockResponse.newBuilder()
-                                .setHeader(executor.header(result.revision()))
-                                .build());
+        executor.propose(DeleteRange.of(Span.of(key)), out, UnlockResponse.getDefaultInstance());
     }
 }

@@ -114,14 +114,13 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
         this.name = name;
         this.value = value == null ? null : Value.copyOf(value.asReadOnlyByteBuffer());
         this.onAcquired = onAcquired;
-        ((ServerCallStreamObserver<?>) out)
-                .setOnCancelHandler(() -> call.eventLoop().execute(this::withdraw));
+        ((ServerCallStreamObserver<?>) out).setOnCancelHandler(() -> call.execute(this::withdraw));
         dispatcher.register(this);
     }
 
     @Override
     public void stop() {
-        call.eventLoop().execute(() -> fail(EtcdError.STOPPED.exception()));
+        call.execute(() -> fail(EtcdError.STOPPED.exception()));
     }
 
     /**
@@ -206,7 +205,8 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
      * call's key, so it has every older one too.
      */
     private void findPredecessor() {
-        call.blockingExecutor().execute(() -> call.eventLoop().execute(scan()));
+        Consumer<Status> onError = status -> fail(status.asRuntimeException());
+        StoreReaders.readThen(call, call.blockingExecutor(), this::scan, Runnable::run, onError);
     }
 
     /** Reads the keys of the lock, and returns the next step for the event loop. */
@@ -219,14 +219,9 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
                         .limit(1)
                         .withKeysOnly();
         Store store = executor.replica().store();
-        try {
-            Result own = store.range(Range.of(Span.of(key)).withKeysOnly());
-            Result others = store.range(older);
-            return () -> onScanned((Result.RangeResult) own, (Result.RangeResult) others);
-        } catch (RuntimeException | OutOfMemoryError fault) {
-            Status status = StoreReaders.statusOf(fault);
-            return () -> fail(status.asRuntimeException());
-        }
+        Result own = store.range(Range.of(Span.of(key)).withKeysOnly());
+        Result others = store.range(older);
+        return () -> onScanned((Result.RangeResult) own, (Result.RangeResult) others);
     }
 
     private void onScanned(Result.RangeResult own, Result.RangeResult others) {
@@ -275,13 +270,13 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
     private final class PredecessorListener implements Watcher.Listener {
         @Override
         public boolean events(List<Event> events, long revision) {
-            call.eventLoop().execute(LockWaiter.this::recheck);
+            call.execute(LockWaiter.this::recheck);
             return true;
         }
 
         @Override
         public void compacted(long compactRevision) {
-            call.eventLoop().execute(LockWaiter.this::recheck);
+            call.execute(LockWaiter.this::recheck);
         }
     }
 
@@ -302,31 +297,21 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
     }
 
     private void step(Command command, Consumer<Result.Answer> next) {
-        executor.proposeStep(call, command, new StepErrorObserver(), next);
+        executor.proposeStep(command, this::onStepFailed, next);
     }
 
-    /** Ends the call with the error of a failed step. */
-    private final class StepErrorObserver implements StreamObserver<Object> {
-        @Override
-        public void onNext(Object nothing) {}
-
-        @Override
-        public void onCompleted() {}
-
-        /**
-         * Reports a missing lease as {@code UNKNOWN}, like etcd, whose lock service goes through
-         * its own client.
-         */
-        @Override
-        public void onError(Throwable refused) {
-            Status error = Status.fromThrowable(refused);
-            fail(
-                    error.getCode() == Status.Code.NOT_FOUND
-                            ? Status.UNKNOWN
-                                    .withDescription(error.getDescription())
-                                    .asRuntimeException()
-                            : refused);
-        }
+    /**
+     * Reports a missing lease as {@code UNKNOWN}, like etcd, whose lock service goes through its
+     * own client.
+     */
+    private void onStepFailed(Throwable refused) {
+        Status error = Status.fromThrowable(refused);
+        fail(
+                error.getCode() == Status.Code.NOT_FOUND
+                        ? Status.UNKNOWN
+                                .withDescription(error.getDescription())
+                                .asRuntimeException()
+                        : refused);
     }
 
     private void fail(Throwable error) {

@@ -9,6 +9,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.jangada.api.internal.BackupMetadata;
 import io.jangada.server.backup.BackupFormat;
+import io.jangada.server.etcd.state.EtcdError;
 
 /** Reads the format that a Snapshot call asks for in its metadata; etcd's request has no fields. */
 final class BackupFormatInterceptor implements ServerInterceptor {
@@ -29,14 +30,13 @@ final class BackupFormatInterceptor implements ServerInterceptor {
         }
         BackupFormat format = BackupFormat.named(name);
         if (format == null) {
-            call.close(
+            return EtcdError.reject(
+                    call,
                     Status.INVALID_ARGUMENT.withDescription(
                             "the metadata %s must be one of %s"
                                     .formatted(
                                             BackupMetadata.FORMAT.name(),
-                                            String.join(", ", BackupFormat.names()))),
-                    new Metadata());
-            return new ServerCall.Listener<>() {};
+                                            String.join(", ", BackupFormat.names()))));
         }
         return Contexts.interceptCall(
                 Context.current().withValue(REQUESTED, format), call, metadata, next);

@@ -5,7 +5,6 @@ import io.jangada.api.etcdserverpb.AlarmMember;
 import io.jangada.api.etcdserverpb.AlarmResponse;
 import io.jangada.api.etcdserverpb.AlarmType;
 import io.jangada.database.consistency.ConsistencyChecker;
-import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
@@ -45,15 +44,10 @@ final class CorruptAlarms {
         CallContext call = CallContext.current();
         Caller caller = call.caller();
         executor.afterRead(
-                call,
-                error -> out.onError(error.exception()),
+                out,
                 () -> {
-                    Refusal denied = executor.guard().checkRoot(caller);
-                    if (denied != null) {
-                        out.onError(EtcdError.of(denied).exception());
-                    } else {
-                        propose(member, call.eventLoop(), out);
-                    }
+                    EtcdError.throwIfRefused(executor.guard().checkRoot(caller));
+                    propose(member, call, out);
                 });
     }
 
@@ -76,11 +70,6 @@ final class CorruptAlarms {
     }
 
     private void respond(List<AlarmMember> alarms, StreamObserver<AlarmResponse> out) {
-        out.onNext(
-                AlarmResponse.newBuilder()
-                        .setHeader(executor.header())
-                        .addAllAlarms(alarms)
-                        .build());
-        out.onCompleted();
+        executor.respond(out, AlarmResponse.newBuilder().addAllAlarms(alarms).build());
     }
 }

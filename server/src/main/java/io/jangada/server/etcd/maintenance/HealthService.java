@@ -82,7 +82,7 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
         } else if (!request.getService().isEmpty()) {
             out.onNext(response(ServingStatus.SERVICE_UNKNOWN));
         } else {
-            HealthWatcher watcher = new HealthWatcher(out, call.eventLoop());
+            HealthWatcher watcher = new HealthWatcher(out, call);
             watchers.add(watcher);
             ((ServerCallStreamObserver<HealthCheckResponse>) out)
                     .setOnCancelHandler(() -> watchers.remove(watcher));

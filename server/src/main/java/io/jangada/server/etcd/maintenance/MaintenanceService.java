@@ -4,7 +4,6 @@ import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.jangada.api.etcdserverpb.AlarmMember;
 import io.jangada.api.etcdserverpb.AlarmRequest;
 import io.jangada.api.etcdserverpb.AlarmResponse;
 import io.jangada.api.etcdserverpb.AlarmType;
@@ -46,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** etcd's Maintenance service: status, alarms, backups, hashes and leadership transfer. */
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
@@ -124,31 +124,27 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> out) {
         ServerId self = replica.self();
         if (!self.equals(replica.status().leader())) {
-            out.onError(EtcdError.NOT_LEADER.exception());
-            return;
+            throw EtcdError.NOT_LEADER.exception();
         }
         if (request.getTargetID() == self.value()) {
             respondMoved(out);
             return;
         }
         if (request.getTargetID() == 0) {
-            out.onError(EtcdError.BAD_TRANSFEREE.exception());
-            return;
+            throw EtcdError.BAD_TRANSFEREE.exception();
         }
         ServerId target = new ServerId(request.getTargetID());
-        CallContext call = CallContext.current();
+        Consumer<TransferOutcome> respond =
+                outcome -> {
+                    EtcdError error = transferError(outcome, target);
+                    if (error == null) {
+                        respondMoved(out);
+                    } else {
+                        out.onError(error.exception());
+                    }
+                };
         CompletableFuture<?> _ =
-                replica.transfer(target)
-                        .thenAccept(outcome ->
-                                call.eventLoop()
-                                        .execute(() -> {
-                                            EtcdError error = transferError(outcome, target);
-                                            if (error == null) {
-                                                respondMoved(out);
-                                            } else {
-                                                out.onError(error.exception());
-                                            }
-                                        }));
+                replica.transfer(target).thenAcceptAsync(respond, CallContext.current());
     }
 
     /** Responds without a header, as etcd does. */
@@ -187,7 +183,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> out) {
         switch (request.getAction()) {
-            case GET -> executor.respondLinearizable(out, () -> listAlarms(request.getAlarm()));
+            case GET ->
+                    executor.afterRead(
+                            out, () -> executor.respond(out, listAlarms(request.getAlarm())));
             case DEACTIVATE -> disarm(request, out);
             // Raising an alarm is not supported: both kinds follow from the store itself.
             case ACTIVATE, UNRECOGNIZED -> super.alarm(request, out);
@@ -196,7 +194,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     private AlarmResponse listAlarms(AlarmType type) {
         boolean full = type != AlarmType.CORRUPT && replica.isFull();
-        return alarms(full, replica.self().value(), replica.store().revision()).toBuilder()
+        return noSpaceAlarm(full, replica.self().value())
                 .addAllAlarms(type == AlarmType.NOSPACE ? List.of() : corruptAlarms.list(0))
                 .build();
     }
@@ -214,18 +212,15 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         if (namesNoSpaceAlarm(request)) {
             boolean full = replica.isFull();
             long owner = member == 0 ? replica.self().value() : member;
-            executor.propose(new Disarm(), out, result -> alarms(full, owner, result.revision()));
+            executor.propose(new Disarm(), out, noSpaceAlarm(full, owner).build());
             return;
         }
         Caller caller = CallContext.current().caller();
-        executor.respondLinearizable(
+        executor.afterRead(
                 out,
                 () -> {
-                    io.jangada.kv.Refusal denied = executor.guard().checkRoot(caller);
-                    if (denied != null) {
-                        throw EtcdError.of(denied).exception();
-                    }
-                    return alarms(false, member, replica.store().revision());
+                    EtcdError.throwIfRefused(executor.guard().checkRoot(caller));
+                    executor.respond(out, AlarmResponse.getDefaultInstance());
                 });
     }
 
@@ -238,14 +233,12 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         return noSpace && replica.memberView().entry(new ServerId(request.getMemberID())) != null;
     }
 
-    private AlarmResponse alarms(boolean full, long member, long revision) {
-        AlarmResponse.Builder alarms =
-                AlarmResponse.newBuilder().setHeader(executor.header(revision));
-        if (full) {
-            alarms.addAlarms(
-                    AlarmMember.newBuilder().setMemberID(member).setAlarm(AlarmType.NOSPACE));
+    private static AlarmResponse.Builder noSpaceAlarm(boolean raised, long member) {
+        AlarmResponse.Builder alarms = AlarmResponse.newBuilder();
+        if (raised) {
+            alarms.addAlarmsBuilder().setMemberID(member).setAlarm(AlarmType.NOSPACE);
         }
-        return alarms.build();
+        return alarms;
     }
 
     @Override

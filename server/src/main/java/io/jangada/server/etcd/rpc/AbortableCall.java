@@ -11,7 +11,6 @@ import io.jangada.server.streaming.StreamedMessage;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -25,7 +24,7 @@ final class AbortableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private static final int ABORTED = -1;
     private static final long RETRY_MILLIS = 1;
 
-    private final ScheduledExecutorService loop = CallContext.current().eventLoop();
+    private final CallContext context = CallContext.current();
 
     /** How many threads are writing the response, or {@link #ABORTED}. */
     private final AtomicInteger writers = new AtomicInteger();
@@ -57,7 +56,8 @@ final class AbortableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
         if (!writers.compareAndSet(0, ABORTED)) {
             // Another thread is writing a response, and the event loop must not wait for it.
-            Future<?> _ = loop.schedule(() -> abort(status), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            Future<?> _ =
+                    context.schedule(() -> abort(status), RETRY_MILLIS, TimeUnit.MILLISECONDS);
             return;
         }
         finish();
@@ -65,7 +65,7 @@ final class AbortableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             service.onCancel();
         } finally {
             // Queued behind the responses that other threads have handed to the event loop.
-            loop.execute(() -> delegate().close(status, new Metadata()));
+            context.execute(() -> delegate().close(status, new Metadata()));
         }
     }
 

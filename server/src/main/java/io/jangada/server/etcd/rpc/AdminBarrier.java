@@ -84,13 +84,11 @@ public final class AdminBarrier implements ServerInterceptor {
             }
 
             private void awaitCurrentState() {
-                Consumer<ReadOutcome> onRead = outcome -> held.onEventLoop(() -> proceed(outcome));
+                CallContext context = CallContext.current();
+                Consumer<ReadOutcome> onRead = outcome -> context.execute(() -> proceed(outcome));
                 if (LocalFallback.isBackupOrHash(method)) {
                     fallback.readOrFallBack(
-                            method,
-                            CallContext.current(),
-                            onRead,
-                            () -> held.onEventLoop(this::proceedLocally));
+                            method, context, onRead, () -> context.execute(this::proceedLocally));
                 } else {
                     replica.read(onRead);
                 }
@@ -109,7 +107,8 @@ public final class AdminBarrier implements ServerInterceptor {
             private void proceed(ReadOutcome outcome) {
                 switch (outcome) {
                     case ReadOutcome.Ready _ -> held.resume(() -> next.startCall(call, metadata));
-                    case ReadOutcome.Refused(Reason reason) -> held.reject(EtcdError.of(reason));
+                    case ReadOutcome.Refused(Reason reason) ->
+                            held.reject(EtcdError.of(reason).status());
                 }
             }
         };

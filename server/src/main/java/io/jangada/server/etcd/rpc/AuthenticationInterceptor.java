@@ -30,8 +30,20 @@ import javax.net.ssl.SSLSession;
 /**
  * Identifies the caller by the call's token or, if client certificate authentication is on, by the
  * common name in the connection's certificate.
+ *
+ * @param certificateAuth whether the common name of a client's certificate is its user name
+ * @param statusRequiresLogin whether only users get the status, the member list and the alarms
+ * @param linearizableRead performs a linearizable read and passes the outcome to its argument, on
+ *     any thread
  */
-public final class AuthenticationInterceptor implements ServerInterceptor {
+public record AuthenticationInterceptor(
+        Supplier<AuthStore> auth,
+        AuthTokens tokens,
+        boolean certificateAuth,
+        boolean statusRequiresLogin,
+        Consumer<Consumer<ReadOutcome>> linearizableRead,
+        BooleanSupplier diskFull)
+        implements ServerInterceptor {
     private static final Metadata.Key<String> TOKEN =
             Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> AUTHORIZATION =
@@ -53,39 +65,10 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
                     "grpc.health.v1.Health/Watch",
                     SessionInterceptor.CHECK);
 
-    private final Supplier<AuthStore> auth;
-    private final AuthTokens tokens;
-
-    private final boolean certificateAuth;
-    private final boolean statusRequiresLogin;
-    private final Consumer<Consumer<ReadOutcome>> linearizableRead;
-    private final BooleanSupplier diskFull;
-
     /** Resolves the caller on each use, because a token can expire while a stream is open. */
     @FunctionalInterface
     interface CallerSource {
         @Nullable Caller caller();
-    }
-
-    /**
-     * @param certificateAuth whether the common name of a client's certificate is its user name
-     * @param statusRequiresLogin whether only users get the status, the member list and the alarms
-     * @param linearizableRead performs a linearizable read and passes the outcome to its argument,
-     *     on any thread
-     */
-    public AuthenticationInterceptor(
-            Supplier<AuthStore> auth,
-            AuthTokens tokens,
-            boolean certificateAuth,
-            boolean statusRequiresLogin,
-            Consumer<Consumer<ReadOutcome>> linearizableRead,
-            BooleanSupplier diskFull) {
-        this.auth = auth;
-        this.tokens = tokens;
-        this.certificateAuth = certificateAuth;
-        this.statusRequiresLogin = statusRequiresLogin;
-        this.linearizableRead = linearizableRead;
-        this.diskFull = diskFull;
     }
 
     @Override
@@ -150,11 +133,10 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         context.callerSource = () -> null;
         if (context.clientKind() == ClientKind.GO && !method.getType().clientSendsOneMessage()) {
             // An invalid token would end its watches. After this it logs in and opens a new stream.
-            call.close(
+            return EtcdError.reject(
+                    call,
                     Status.UNAVAILABLE.withDescription(
-                            "the token is from a login without a quorum"),
-                    new Metadata());
-            return new ServerCall.Listener<>() {};
+                            "the token is from a login without a quorum"));
         }
         if (!issuedHere || !isTokenRejected(call, token)) {
             return startIfTokenValid(call, metadata, next, token);
@@ -172,10 +154,11 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
     /** Holds the call for a linearizable read. {@code start} receives its failure, or null. */
     private <Q> ServerCall.Listener<Q> startAfterRead(
             ServerCall<Q, ?> call, Function<@Nullable Reason, ServerCall.Listener<Q>> start) {
+        CallContext context = CallContext.current();
         HeldCall<Q> held = new HeldCall<>(call);
         linearizableRead.accept(outcome -> {
             Reason failure = outcome instanceof ReadOutcome.Refused(var why) ? why : null;
-            held.onEventLoop(() -> held.resume(() -> start.apply(failure)));
+            context.execute(() -> held.resume(() -> start.apply(failure)));
         });
         return held;
     }

@@ -9,14 +9,15 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLSession;
 
 /** The context of one call (its threads, client and lifetime), whether it is gRPC or JSON. */
-public abstract class CallContext {
+public abstract class CallContext implements Executor {
     /**
      * The metadata that marks a call from the JSON gateway, as in etcd. Such a call is
      * authenticated only by its token, never by a certificate.
@@ -66,8 +67,20 @@ public abstract class CallContext {
         ScopedValue.where(CURRENT, this).run(work);
     }
 
-    <V> V callInContext(Callable<V> work) throws Exception {
-        return ScopedValue.where(CURRENT, this).call(work::call);
+    /** Runs {@code task} later on the event loop, with this as the current call. Thread-safe. */
+    @Override
+    public final void execute(Runnable task) {
+        eventLoop().execute(() -> runInContext(task));
+    }
+
+    /** Like {@link #execute}, after a delay. */
+    public final Future<?> schedule(Runnable task, long delay, TimeUnit unit) {
+        return eventLoop().schedule(() -> runInContext(task), delay, unit);
+    }
+
+    /** Like {@link #execute}, at the end of each period until the result is cancelled. */
+    public final Future<?> repeat(Runnable task, long period, TimeUnit unit) {
+        return eventLoop().scheduleAtFixedRate(() -> runInContext(task), period, period, unit);
     }
 
     /** Logs a bug or an exhausted memory in a call, and returns the status that ends the call. */
@@ -80,7 +93,7 @@ public abstract class CallContext {
         return Status.UNKNOWN;
     }
 
-    /** Returns the connection's event loop, which must never block. */
+    /** Returns the connection's event loop, which must never block and sets no current call. */
     public abstract ScheduledExecutorService eventLoop();
 
     /**

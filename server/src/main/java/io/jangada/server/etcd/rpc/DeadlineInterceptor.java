@@ -47,7 +47,6 @@ public final class DeadlineInterceptor implements ServerInterceptor {
                 new AbortableCall<>(new DeadlineCall<>(call, System.nanoTime() + nanos));
         Future<?> timer =
                 CallContext.current()
-                        .eventLoop()
                         .schedule(() -> abortable.abort(EXCEEDED), nanos, TimeUnit.NANOSECONDS);
         return abortable.start(metadata, next, timer);
     }

@@ -11,11 +11,10 @@ import java.util.concurrent.ScheduledExecutorService;
 
 import javax.net.ssl.SSLSession;
 
-/** The context of a call that an HTTP exchange carries. Its executors run tasks in this context. */
+/** The context of a call that an HTTP exchange carries. */
 public final class ExchangeCallContext extends CallContext {
     private final HttpExchange exchange;
     private final boolean json;
-    private final ScheduledExecutorService eventLoop;
 
     /**
      * @param json whether the call came through the JSON gateway
@@ -23,12 +22,11 @@ public final class ExchangeCallContext extends CallContext {
     public ExchangeCallContext(HttpExchange exchange, boolean json) {
         this.exchange = exchange;
         this.json = json;
-        this.eventLoop = new CallEventLoop(this, exchange.eventLoop());
     }
 
     @Override
     public ScheduledExecutorService eventLoop() {
-        return eventLoop;
+        return exchange.eventLoop();
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.jangada.server.etcd.state.EtcdError;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +17,6 @@ import java.util.function.Supplier;
  * call is resumed, refused or cancelled, whichever comes first. Owned by the call's event loop.
  */
 final class HeldCall<Q> extends ServerCall.Listener<Q> {
-    private final CallContext context = CallContext.current();
     private final ServerCall<Q, ?> call;
     private final List<Consumer<ServerCall.Listener<Q>>> recordedEvents = new ArrayList<>();
     private ServerCall.@Nullable Listener<Q> target;
@@ -26,11 +24,6 @@ final class HeldCall<Q> extends ServerCall.Listener<Q> {
 
     HeldCall(ServerCall<Q, ?> call) {
         this.call = call;
-    }
-
-    /** Runs {@code work} on the event loop, with this as the current call. Thread-safe. */
-    void onEventLoop(Runnable work) {
-        context.eventLoop().execute(() -> context.runInContext(work));
     }
 
     /** Starts the service and replays the recorded events to it. */
@@ -57,10 +50,6 @@ final class HeldCall<Q> extends ServerCall.Listener<Q> {
     }
 
     /** Ends the call without starting its service. */
-    void reject(EtcdError error) {
-        reject(error.status());
-    }
-
     void reject(Status status) {
         if (target == null) {
             discard();

@@ -9,7 +9,7 @@ import io.jangada.server.etcd.state.EtcdError;
 import java.util.Set;
 
 /** Rejects nearly all calls while this member is a learner, so that clients use a voting member. */
-public final class LearnerGate implements ServerInterceptor {
+public record LearnerGate(RequestExecutor executor) implements ServerInterceptor {
     /**
      * The methods that a learner serves. A range must also be serializable, which is checked later.
      */
@@ -22,12 +22,6 @@ public final class LearnerGate implements ServerInterceptor {
 
     /** The prefix of the health and reflection services, which are always served. */
     private static final String GRPC_SERVICES = "grpc.";
-
-    private final RequestExecutor executor;
-
-    public LearnerGate(RequestExecutor executor) {
-        this.executor = executor;
-    }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

@@ -76,9 +76,7 @@ public final class LocalFallback {
                         onLocal.run();
                     }
                 };
-        Future<?> polls =
-                call.eventLoop()
-                        .scheduleAtFixedRate(poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        Future<?> polls = call.repeat(poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
         replica.read(outcome -> {
             polls.cancel(false);
             if (!decided.getAndSet(true)) {

@@ -1,6 +1,5 @@
 package io.jangada.server.etcd.rpc;
 
-import io.grpc.stub.StreamObserver;
 import io.jangada.database.DatabaseResultCodec;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
@@ -22,7 +21,7 @@ import io.jangada.server.memory.StateMemory.Use;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -42,7 +41,7 @@ final class Proposal {
     private final ProposalQueue queue;
     private final StateMemory state;
     private final CallContext call;
-    private final StreamObserver<?> out;
+    private final Consumer<Throwable> onError;
     private final UnaryOperator<Result.Answer> admit;
     private final AppliedCallback onSuccess;
 
@@ -60,7 +59,7 @@ final class Proposal {
     Proposal(
             RequestExecutor executor,
             CallContext call,
-            StreamObserver<?> out,
+            Consumer<Throwable> onError,
             UnaryOperator<Result.Answer> admit,
             AppliedCallback onSuccess) {
         this.admit = admit;
@@ -68,7 +67,7 @@ final class Proposal {
         this.queue = executor.proposals;
         this.state = executor.stateMemory();
         this.call = call;
-        this.out = out;
+        this.onError = onError;
         this.onSuccess = onSuccess;
         this.before = replica.status();
         this.limitHeld = replica.isRequestLimitHeld();
@@ -84,11 +83,11 @@ final class Proposal {
                 error == EtcdError.NO_SPACE
                         && call.clientKind() != ClientKind.OTHER
                         && replica.readiness().isFullFollower();
-        out.onError((tryElsewhere ? EtcdError.BEHIND : error).exception());
+        onError.accept((tryElsewhere ? EtcdError.BEHIND : error).exception());
     }
 
     void fail(io.grpc.Status status) {
-        out.onError(status.asRuntimeException());
+        onError.accept(status.asRuntimeException());
     }
 
     /** Proposes {@code entry}, in the call's session if it has one. */
@@ -104,7 +103,7 @@ final class Proposal {
         } else if (demand.use() == Use.RESPONSES
                 && state.mayFitSoon(demand.use(), demand.bytes())) {
             // Most responses take far less than is reserved for them.
-            out.onError(SessionErrors.busy(state.describeShortage(Use.RESPONSES)));
+            onError.accept(SessionErrors.busy(state.describeShortage(Use.RESPONSES)));
         } else {
             refuse(caller, shortageOf(demand));
         }
@@ -115,7 +114,7 @@ final class Proposal {
         Growth record = state.tryGrow(Use.SESSIONS, StateCosts.ofRequest(session.id()));
         if (record == null) {
             growth.close();
-            out.onError(SessionErrors.busy(state.describeShortage(Use.SESSIONS)));
+            onError.accept(SessionErrors.busy(state.describeShortage(Use.SESSIONS)));
             return;
         }
         Runnable unpin = pinRequest(entry);
@@ -123,18 +122,14 @@ final class Proposal {
         queue.submit(
                 call.memory(),
                 call.eventLoop(),
-                report -> {
-                    CompletableFuture<?> _ =
-                            replica.proposeInSession(session.id(), entry, identity)
-                                    .thenAccept(report);
-                },
+                report -> replica.proposeInSession(session.id(), entry, identity, report),
                 BUSY_IN_SESSION,
                 outcome -> {
                     growth.close();
                     record.close();
                     unpin.run();
                     SessionOutcome<Result> admitted = admit(outcome);
-                    call.eventLoop().execute(() -> complete(session, admitted));
+                    call.execute(() -> complete(session, admitted));
                 });
     }
 
@@ -154,7 +149,7 @@ final class Proposal {
                     growth.close();
                     unpin.run();
                     Outcome<Result> admitted = admit(outcome);
-                    call.eventLoop().execute(() -> complete(admitted));
+                    call.execute(() -> complete(admitted));
                 });
     }
 
@@ -211,10 +206,11 @@ final class Proposal {
             case SessionOutcome.Applied<Result>(long index, Result result, boolean _) ->
                     complete(session, index, result);
             case SessionOutcome.ResponseUnavailable<Result> lost when lost.summary().isEmpty() ->
-                    out.onError(SessionErrors.outcomeLost());
+                    onError.accept(SessionErrors.outcomeLost());
             case SessionOutcome.ResponseUnavailable<Result>(long index, Bytes summary) ->
                     complete(session, index, DatabaseResultCodec.INSTANCE.decode(summary));
-            case SessionOutcome.Rejected<Result>(var error) -> out.onError(SessionErrors.of(error));
+            case SessionOutcome.Rejected<Result>(var error) ->
+                    onError.accept(SessionErrors.of(error));
             case SessionOutcome.Failed<Result>(Reason reason) -> fail(errorFor(reason));
         }
     }
@@ -222,12 +218,12 @@ final class Proposal {
     private void complete(SessionRequest session, long index, Result result) {
         switch (result) {
             case Refusal refusal ->
-                    out.onError(
+                    onError.accept(
                             refusal == Refusal.NO_SPACE && shortage != null
                                     ? shortage.asRuntimeException(SessionRequest.recordedTrailers())
                                     : SessionErrors.recorded(refusal));
             case Result.Answer answer when DatabaseResultCodec.isWithoutResponse(answer) ->
-                    out.onError(session.responseUnavailable(answer));
+                    onError.accept(session.responseUnavailable(answer));
             case Result.Answer answer -> onSuccess.onApplied(index, answer);
         }
     }

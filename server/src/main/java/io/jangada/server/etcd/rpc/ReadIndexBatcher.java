@@ -3,8 +3,6 @@ package io.jangada.server.etcd.rpc;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -70,21 +68,17 @@ final class ReadIndexBatcher {
 
     /** The reads of one thread that have no request yet. */
     private static final class Batch {
-        private @Nullable List<Consumer<ReadOutcome>> reads;
+        private List<Consumer<ReadOutcome>> reads = new ArrayList<>();
 
         /** Returns whether this is the first read since the last {@link #take}. */
         synchronized boolean add(Consumer<ReadOutcome> read) {
-            boolean first = reads == null;
-            if (reads == null) {
-                reads = new ArrayList<>();
-            }
             reads.add(read);
-            return first;
+            return reads.size() == 1;
         }
 
         synchronized List<Consumer<ReadOutcome>> take() {
-            List<Consumer<ReadOutcome>> taken = reads == null ? List.of() : reads;
-            reads = null;
+            List<Consumer<ReadOutcome>> taken = reads;
+            reads = new ArrayList<>();
             return taken;
         }
     }

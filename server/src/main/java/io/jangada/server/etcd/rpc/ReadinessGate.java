@@ -17,7 +17,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -82,8 +81,7 @@ public final class ReadinessGate implements ServerInterceptor {
             return start(call, metadata, next);
         }
         if (decision == Decision.REJECT || !holdPermits.tryAcquire()) {
-            call.close(rejection(call, CallContext.current()), new Metadata());
-            return new ServerCall.Listener<>() {};
+            return EtcdError.reject(call, rejection(call, CallContext.current()));
         }
         HeldCall<Q> held = new HeldCall<>(call);
         hold(call, held, System.nanoTime(), () -> held.resume(() -> start(call, metadata, next)));
@@ -109,9 +107,7 @@ public final class ReadinessGate implements ServerInterceptor {
                         held.reject(rejection(call, context));
                     }
                 };
-        Future<?> _ =
-                context.eventLoop()
-                        .schedule(() -> held.onEventLoop(poll), POLL_MILLIS, TimeUnit.MILLISECONDS);
+        Future<?> _ = context.schedule(poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private Decision decide(ServerCall<?, ?> call, long heldNanos) {
@@ -189,14 +185,14 @@ public final class ReadinessGate implements ServerInterceptor {
         }
         String method = call.getMethodDescriptor().getFullMethodName();
         AbortableCall<Q, A> abortable = new AbortableCall<>(call);
-        ScheduledExecutorService loop = CallContext.current().eventLoop();
+        CallContext context = CallContext.current();
         Runnable review =
                 () -> {
                     // A backup reads a fixed image, which only the alarm discredits.
                     if (method.equals(LocalFallback.BACKUP)
                             ? isBackupOfCorruptStore(method)
                             : !readiness.admitsCalls()) {
-                        loop.execute(() -> abortable.abort(error().status()));
+                        context.execute(() -> abortable.abort(error().status()));
                     }
                 };
         CompletableFuture<Void> registration = new CompletableFuture<>();

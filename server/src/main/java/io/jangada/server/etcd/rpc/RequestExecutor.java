@@ -1,5 +1,7 @@
 package io.jangada.server.etcd.rpc;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 
 import io.grpc.Status;
@@ -39,7 +41,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -63,15 +64,6 @@ public final class RequestExecutor {
     private final StateMemory state;
 
     private final StoreReaders readers = new StoreReaders();
-
-    /** Takes over the result of a write, whose pairs may still be on disk. */
-    public interface ResultHandler {
-        /** Returns the result or a placeholder. Called on the apply thread, so it must be short. */
-        Result.Answer admit(Result.Answer result);
-
-        /** Called on the call's event loop, even if the call has ended. */
-        void handle(Result.Answer result);
-    }
 
     /**
      * @param limits the limits that a request is checked against before it is proposed
@@ -140,79 +132,76 @@ public final class RequestExecutor {
         return header(replica.store().revision());
     }
 
-    /** Proposes {@code command} and responds with the result of applying it on this member. */
-    public <T extends MessageLite> void propose(
-            Command command, StreamObserver<T> out, Function<Result.Answer, T> toResponse) {
-        CallContext call = CallContext.current();
-        proposeStep(
-                call,
-                command,
-                out,
-                result -> {
-                    out.onNext(toResponse.apply(result));
-                    out.onCompleted();
-                });
+    /** Ends a call with {@code body} under a header with this revision. */
+    @SuppressWarnings("unchecked") // A message's builder builds the same type.
+    public <T extends Message> void respond(StreamObserver<T> out, long revision, T body) {
+        FieldDescriptor field = body.getDescriptorForType().findFieldByName("header");
+        out.onNext((T) body.toBuilder().setField(field, header(revision)).build());
+        out.onCompleted();
+    }
+
+    /** Ends a call with {@code body} under a header with the current revision of the store. */
+    public <T extends Message> void respond(StreamObserver<T> out, T body) {
+        respond(out, replica.store().revision(), body);
+    }
+
+    /** Proposes {@code command}, and responds with {@code body} when this member has applied it. */
+    public <T extends Message> void propose(Command command, StreamObserver<T> out, T body) {
+        proposeStep(command, out::onError, result -> respond(out, result.revision(), body));
     }
 
     /**
-     * Proposes {@code command} as one step of a call. {@code onSuccess} receives the result on the
-     * call's event loop. A failure goes to {@code out} instead.
+     * Proposes {@code command} as one step of the current call, on whose event loop one of the
+     * callbacks runs.
      */
     public void proposeStep(
-            CallContext call,
-            Command command,
-            StreamObserver<?> out,
-            Consumer<Result.Answer> onSuccess) {
-        propose(
-                call,
-                command,
-                out,
-                UnaryOperator.identity(),
+            Command command, Consumer<Throwable> onError, Consumer<Result.Answer> onSuccess) {
+        CallContext call = CallContext.current();
+        Consumer<Status> onUnreadable = status -> onError.accept(status.asRuntimeException());
+        Consumer<Result.Answer> loadPairs =
                 result -> {
                     if (ResultMemory.hasStoredPairs(result)) {
-                        readers.executor().execute(() -> load(call, result, out, onSuccess));
+                        StoreReaders.readThen(
+                                call,
+                                readers.executor(),
+                                () -> load(result),
+                                onSuccess,
+                                onUnreadable);
                     } else {
                         onSuccess.accept(result);
                     }
-                });
+                };
+        proposeUnloaded(call, command, onError, UnaryOperator.identity(), loadPairs);
     }
 
-    private static void load(
-            CallContext call,
-            Result.Answer stored,
-            StreamObserver<?> out,
-            Consumer<Result.Answer> onSuccess) {
+    private static Result.Answer load(Result.Answer stored) {
         try {
-            Result.Answer loaded = ResultMemory.load(stored);
-            call.eventLoop().execute(() -> onSuccess.accept(loaded));
-        } catch (RuntimeException fault) {
-            Status status = StoreReaders.statusOf(fault);
-            call.eventLoop().execute(() -> out.onError(status.asRuntimeException()));
+            return ResultMemory.load(stored);
         } finally {
             StoredPairs.release(stored);
         }
     }
 
-    /** Like {@link #proposeStep}, for a command whose result may be too large to load. */
-    public void proposeWithHandler(
-            CallContext call, Command command, StreamObserver<?> out, ResultHandler handler) {
-        propose(call, command, out, handler::admit, handler::handle);
-    }
-
-    private void propose(
+    /**
+     * Like {@link #proposeStep}, for a result whose pairs may still be on disk.
+     *
+     * @param admit returns the result or a placeholder; on the apply thread, so it must be short
+     * @param onSuccess runs even if the call has ended
+     */
+    public void proposeUnloaded(
             CallContext call,
             Command command,
-            StreamObserver<?> out,
+            Consumer<Throwable> onError,
             UnaryOperator<Result.Answer> admit,
             Consumer<Result.Answer> onSuccess) {
         Refusal invalid = Rules.check(command, limits);
         if (invalid != null) {
-            out.onError(EtcdError.of(invalid).exception());
+            onError.accept(EtcdError.of(invalid).exception());
             return;
         }
         Caller caller = call.caller();
         Proposal proposal =
-                new Proposal(this, call, out, admit, (_, result) -> onSuccess.accept(result));
+                new Proposal(this, call, onError, admit, (_, result) -> onSuccess.accept(result));
         if (replica.isFull() && Replica.growsStore(command)) {
             reject(proposal, caller, Refusal.NO_SPACE);
             return;
@@ -252,20 +241,12 @@ public final class RequestExecutor {
         } else if (!active.strategy().readsMayBlock() || !usesLease(command)) {
             next.accept(guard.check(caller, command, active.store()));
         } else {
-            CallContext call = proposal.call();
-            // Not skipped for a call that has ended: a lock's steps clean up after their call.
-            readers.executor()
-                    .execute(() -> {
-                        Runnable verdict;
-                        try {
-                            Refusal denied = guard.check(caller, command, replica.store());
-                            verdict = () -> next.accept(denied);
-                        } catch (RuntimeException fault) {
-                            Status status = StoreReaders.statusOf(fault);
-                            verdict = () -> proposal.fail(status);
-                        }
-                        call.eventLoop().execute(verdict);
-                    });
+            StoreReaders.<@Nullable Refusal>readThen(
+                    proposal.call(),
+                    readers.executor(),
+                    () -> guard.check(caller, command, replica.store()),
+                    next,
+                    proposal::fail);
         }
     }
 
@@ -323,13 +304,10 @@ public final class RequestExecutor {
     }
 
     /** Proposes a change of users or roles. */
-    public <T extends MessageLite> void proposeAuthChange(
-            CallContext call,
-            AuthCommand command,
-            StreamObserver<T> out,
-            Function<Result.Answer, T> toResponse) {
+    public <T extends Message> void proposeAuthChange(
+            CallContext call, AuthCommand command, StreamObserver<T> out, T body) {
         Caller caller = call.caller();
-        Proposal proposal = withSmallResponse(call, out, toResponse);
+        Proposal proposal = withSmallResponse(call, out, body);
         StateDemand demand = new StateDemand(Use.USERS, StateCosts.ofChange(command));
         authorizeAndPropose(
                 proposal,
@@ -339,70 +317,58 @@ public final class RequestExecutor {
     }
 
     /** Rejects a change of users or roles, unless it is the retry of one that was applied. */
-    public <T extends MessageLite> void rejectAuthChange(
-            CallContext call,
-            Refusal refusal,
-            StreamObserver<T> out,
-            Function<Result.Answer, T> toResponse) {
-        reject(withSmallResponse(call, out, toResponse), call.caller(), refusal);
+    public <T extends Message> void rejectAuthChange(
+            CallContext call, Refusal refusal, StreamObserver<T> out, T body) {
+        reject(withSmallResponse(call, out, body), call.caller(), refusal);
     }
 
-    private <T> Proposal withSmallResponse(
-            CallContext call, StreamObserver<T> out, Function<Result.Answer, T> toResponse) {
-        return new Proposal(
-                this,
-                call,
-                out,
-                UnaryOperator.identity(),
-                (_, result) -> {
-                    out.onNext(toResponse.apply(result));
-                    out.onCompleted();
-                });
+    private <T extends Message> Proposal withSmallResponse(
+            CallContext call, StreamObserver<T> out, T body) {
+        Proposal.AppliedCallback respond = (_, result) -> respond(out, result.revision(), body);
+        return new Proposal(this, call, out::onError, UnaryOperator.identity(), respond);
     }
 
     /**
-     * Proposes a login, so that every member learns its token. {@code toResponse} builds the
-     * response from the token. A second token does no harm, so a login ignores session headers.
+     * Proposes a login, so that every member learns its token, which {@code onToken} then receives.
+     * A second token does no harm, so a login ignores session headers.
      */
-    public <T extends MessageLite> void proposeLogin(
+    public void proposeLogin(
             CallContext call,
             Bytes login,
             long tokenBytes,
-            StreamObserver<T> out,
-            Function<String, T> toResponse) {
+            StreamObserver<?> out,
+            Consumer<String> onToken) {
         Proposal.AppliedCallback respond =
-                (index, _) -> respond(out, () -> toResponse.apply(AuthTokens.token(login, index)));
-        new Proposal(this, call, out, UnaryOperator.identity(), respond)
+                (index, _) -> runStep(out, () -> onToken.accept(AuthTokens.token(login, index)));
+        new Proposal(this, call, out::onError, UnaryOperator.identity(), respond)
                 .submitWithoutSession(login, new StateDemand(Use.TOKENS, tokenBytes));
     }
 
-    /** Builds and sends the response on the event loop after a linearizable read. */
-    public <T extends MessageLite> void respondLinearizable(
-            StreamObserver<T> out, Supplier<T> toResponse) {
+    /** Continues the current call after a linearizable read. {@code step} may throw its error. */
+    public void afterRead(StreamObserver<?> out, Runnable step) {
         afterRead(
                 CallContext.current(),
                 error -> out.onError(error.exception()),
-                () -> respond(out, toResponse));
-    }
-
-    private static <T> void respond(StreamObserver<T> out, Supplier<T> response) {
-        try {
-            out.onNext(response.get());
-            out.onCompleted();
-        } catch (StatusRuntimeException rejected) {
-            out.onError(rejected);
-        }
+                () -> runStep(out, step));
     }
 
     /** Makes a linearizable read, and then runs one of the callbacks on the call's event loop. */
     public void afterRead(CallContext call, Consumer<EtcdError> onError, Runnable onReady) {
         replica.read(outcome -> {
             if (outcome instanceof ReadOutcome.Refused(Reason reason)) {
-                call.eventLoop().execute(() -> onError.accept(EtcdError.of(reason)));
+                call.execute(() -> onError.accept(EtcdError.of(reason)));
             } else {
-                call.eventLoop().execute(onReady);
+                call.execute(onReady);
             }
         });
+    }
+
+    private static void runStep(StreamObserver<?> out, Runnable step) {
+        try {
+            step.run();
+        } catch (StatusRuntimeException rejected) {
+            out.onError(rejected);
+        }
     }
 
     /**
@@ -420,12 +386,10 @@ public final class RequestExecutor {
                     switch (outcome) {
                         case ReadOutcome.Ready _ -> ready.run();
                         case ReadOutcome.Refused(Reason reason) ->
-                                call.eventLoop()
-                                        .execute(() ->
-                                                out.onError(EtcdError.of(reason).exception()));
+                                call.execute(() -> out.onError(EtcdError.of(reason).exception()));
                     }
                 };
-        readBatcher.read(call.eventLoop(), replica.measureRead(resume));
+        readBatcher.read(call, replica.measureRead(resume));
     }
 
     /**
@@ -460,7 +424,7 @@ public final class RequestExecutor {
                     }
                 };
         if (cheap) {
-            call.eventLoop().execute(() -> StoreReaders.runHere(call, out, respond));
+            call.execute(() -> StoreReaders.runHere(call, out, respond));
         } else {
             readers.scan(call, out, respond);
         }

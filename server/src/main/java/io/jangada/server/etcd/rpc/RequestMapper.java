@@ -2,13 +2,11 @@ package io.jangada.server.etcd.rpc;
 
 import com.google.protobuf.ByteString;
 
-import io.jangada.api.etcdserverpb.CompactionRequest;
 import io.jangada.api.etcdserverpb.DeleteRangeRequest;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
-import io.jangada.kv.Compact;
 import io.jangada.kv.Compare;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
@@ -39,10 +37,6 @@ public final class RequestMapper {
 
     public static DeleteRange delete(DeleteRangeRequest request) {
         return new DeleteRange(span(request.getKey(), request.getRangeEnd()), request.getPrevKv());
-    }
-
-    public static Compact compact(CompactionRequest request) {
-        return new Compact(request.getRevision());
     }
 
     public static Range range(RangeRequest request) {

@@ -82,13 +82,7 @@ public final class RequireLeaderGate implements ServerInterceptor {
                     }
                 };
         Future<?> checks =
-                CallContext.current()
-                        .eventLoop()
-                        .scheduleAtFixedRate(
-                                check,
-                                electionTimeoutNanos,
-                                electionTimeoutNanos,
-                                TimeUnit.NANOSECONDS);
+                CallContext.current().repeat(check, electionTimeoutNanos, TimeUnit.NANOSECONDS);
         return abortable.start(metadata, next, checks);
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.server.etcd.rpc;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 
 import io.jangada.api.etcdserverpb.DeleteRangeResponse;
@@ -21,6 +22,18 @@ import java.nio.ByteBuffer;
  */
 public final class ResponseMapper {
     private ResponseMapper() {}
+
+    /** Returns the response to a range, put, delete or transaction. */
+    public static Message of(ResponseHeader header, Result.Answer result) {
+        return switch (result) {
+            case Result.RangeResult range -> range(header, range);
+            case Result.PutResult put -> put(header, put);
+            case Result.DeleteResult delete -> delete(header, delete);
+            case Result.TxnResult txn -> txn(header, txn);
+            case Result.CompactResult _, Result.Done _ ->
+                    throw new IllegalArgumentException("no key-value response for " + result);
+        };
+    }
 
     public static PutResponse put(ResponseHeader header, Result.PutResult result) {
         PutResponse.Builder response = PutResponse.newBuilder().setHeader(header);

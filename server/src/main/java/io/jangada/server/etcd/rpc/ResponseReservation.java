@@ -11,24 +11,13 @@ import io.jangada.server.memory.Reservation;
 /**
  * Reserves the response of a read. A read that finds no room drops its result, waits and runs
  * again, so that it holds nothing while it waits. Used by one thread at a time.
+ *
+ * @param out receives the error if the call's deadline ends a wait
+ * @param readAgain runs on the call's event loop, with the memory reserved
  */
-public final class ResponseReservation {
+public record ResponseReservation(CallContext call, StreamObserver<?> out, Runnable readAgain) {
     /** Both copies of a JSON response have base64. */
     private static final int JSON_COPIES = 3;
-
-    private final CallContext call;
-    private final StreamObserver<?> out;
-    private final Runnable readAgain;
-
-    /**
-     * @param out receives the error if the call's deadline ends a wait
-     * @param readAgain runs on the call's event loop, with the memory reserved
-     */
-    public ResponseReservation(CallContext call, StreamObserver<?> out, Runnable readAgain) {
-        this.call = call;
-        this.out = out;
-        this.readAgain = readAgain;
-    }
 
     /** Returns the memory of a response that is sent as a whole, from its size in protobuf. */
     public static long costOfWhole(CallContext call, long messageBytes) {
@@ -58,7 +47,7 @@ public final class ResponseReservation {
         Reservation response = call.memory().response();
         response.clear();
         if (call.memory().resizeOrWait(response, bytes, this::onWaitEnded)) {
-            call.eventLoop().execute(readAgain);
+            call.execute(readAgain);
         }
     }
 

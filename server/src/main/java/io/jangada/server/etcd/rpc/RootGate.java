@@ -19,7 +19,8 @@ import java.util.function.Supplier;
  * Restricts membership changes, backups and other maintenance calls to root. In strict mode, only
  * root may make any call but a health check until authentication is enabled.
  */
-public final class RootGate implements ServerInterceptor {
+public record RootGate(Supplier<AuthStore> auth, boolean strict, BooleanSupplier caughtUp)
+        implements ServerInterceptor {
     private static final String CLUSTER = "etcdserverpb.Cluster/";
     private static final String MAINTENANCE = "etcdserverpb.Maintenance/";
 
@@ -38,16 +39,6 @@ public final class RootGate implements ServerInterceptor {
                     MAINTENANCE + "Downgrade");
 
     private static final String HEALTH = "grpc.health.v1.Health/";
-
-    private final Supplier<AuthStore> auth;
-    private final boolean strict;
-    private final BooleanSupplier caughtUp;
-
-    public RootGate(Supplier<AuthStore> auth, boolean strict, BooleanSupplier caughtUp) {
-        this.caughtUp = caughtUp;
-        this.auth = auth;
-        this.strict = strict;
-    }
 
     /** Whether only root may call {@code method} while authentication is enabled. */
     static boolean isRootOnly(String method) {

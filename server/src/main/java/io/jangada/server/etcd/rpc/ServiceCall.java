@@ -1,9 +1,13 @@
 package io.jangada.server.etcd.rpc;
 
+import com.google.protobuf.Message;
+
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+
+import java.util.Objects;
 
 /**
  * The service's side of a gRPC or JSON call. It delivers events to the service on the event loop,
@@ -30,6 +34,13 @@ public abstract class ServiceCall extends ServerCall<Object, Object> {
 
     /** Ends the call with {@code status}, unless it is closed. The service sees a cancellation. */
     public abstract void abort(Status status);
+
+    /** Returns an empty request of the call's method. */
+    public final Message requestPrototype() {
+        var marshaller =
+                (MethodDescriptor.PrototypeMarshaller<Object>) descriptor.getRequestMarshaller();
+        return (Message) Objects.requireNonNull(marshaller.getMessagePrototype());
+    }
 
     public final void onRequest(Object request) {
         if (!closed) {

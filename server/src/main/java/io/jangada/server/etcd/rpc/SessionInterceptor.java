@@ -8,7 +8,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcdserverpb.ClusterGrpc;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
@@ -18,6 +17,7 @@ import io.jangada.api.jangadapb.SessionGrpc;
 import io.jangada.api.v3electionpb.ElectionGrpc;
 import io.jangada.api.v3lockpb.LockGrpc;
 import io.jangada.node.session.RequestId;
+import io.jangada.server.etcd.state.EtcdError;
 
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -60,10 +60,10 @@ public final class SessionInterceptor implements ServerInterceptor {
         try {
             id = SessionHeaderParser.parse(metadata, isCheck);
         } catch (StatusRuntimeException invalid) {
-            return reject(call, invalid.getStatus());
+            return EtcdError.reject(call, invalid.getStatus());
         }
         if (UNSUPPORTED.contains(method)) {
-            return reject(
+            return EtcdError.reject(
                     call,
                     Failure.UNSUPPORTED_CALL.status(
                             "send " + method + " without the session headers"));
@@ -79,10 +79,5 @@ public final class SessionInterceptor implements ServerInterceptor {
                 super.onMessage(request);
             }
         };
-    }
-
-    private static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, Status status) {
-        call.close(status, new Metadata());
-        return new ServerCall.Listener<>() {};
     }
 }

@@ -19,22 +19,13 @@ import java.util.function.Supplier;
  * With {@code --status-requires-login}, serves the status, the member list and the alarms only to
  * users. They need no role.
  */
-public final class StatusLoginGate implements ServerInterceptor {
+public record StatusLoginGate(Supplier<AuthStore> auth, boolean enabled, BooleanSupplier caughtUp)
+        implements ServerInterceptor {
     static final Set<String> METHODS =
             Set.of(
                     "etcdserverpb.Cluster/MemberList",
                     "etcdserverpb.Maintenance/Alarm",
                     "etcdserverpb.Maintenance/Status");
-
-    private final Supplier<AuthStore> auth;
-    private final boolean enabled;
-    private final BooleanSupplier caughtUp;
-
-    public StatusLoginGate(Supplier<AuthStore> auth, boolean enabled, BooleanSupplier caughtUp) {
-        this.auth = auth;
-        this.enabled = enabled;
-        this.caughtUp = caughtUp;
-    }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

@@ -7,12 +7,16 @@ import io.jangada.kv.engine.EngineException;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.log.ExceptionMessages;
 
+import org.jspecify.annotations.Nullable;
+
 import java.lang.System.Logger.Level;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs the reads that may wait for the disk, which an event loop must not. Short reads have threads
@@ -94,6 +98,29 @@ public final class StoreReaders {
         } catch (RuntimeException | OutOfMemoryError fault) {
             out.onError(statusOf(fault).asRuntimeException());
         }
+    }
+
+    /**
+     * Runs {@code read} on {@code threads}, and then one of the callbacks on the call's event loop.
+     * It does so even if the call has ended, because a lock's steps clean up after their call.
+     */
+    public static <T extends @Nullable Object> void readThen(
+            CallContext call,
+            Executor threads,
+            Supplier<T> read,
+            Consumer<T> onRead,
+            Consumer<Status> onError) {
+        threads.execute(() -> {
+            try {
+                T result = read.get();
+                call.execute(() -> onRead.accept(result));
+            } catch (StatusRuntimeException rejected) {
+                call.execute(() -> onError.accept(rejected.getStatus()));
+            } catch (RuntimeException | OutOfMemoryError fault) {
+                Status status = statusOf(fault);
+                call.execute(() -> onError.accept(status));
+            }
+        });
     }
 
     /**

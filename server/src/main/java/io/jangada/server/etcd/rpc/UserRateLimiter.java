@@ -161,9 +161,7 @@ public final class UserRateLimiter implements ServerInterceptor {
                     // At random, so that the same stream does not always come first.
                     long millis =
                             RETRY_MILLIS / 2 + ThreadLocalRandom.current().nextLong(RETRY_MILLIS);
-                    var _ =
-                            context.eventLoop()
-                                    .schedule(this::retry, millis, TimeUnit.MILLISECONDS);
+                    var _ = context.schedule(this::retry, millis, TimeUnit.MILLISECONDS);
                 }
             }
         }

@@ -1,6 +1,5 @@
 package io.jangada.server.etcd.session;
 
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.internal.SessionMetadata;
 import io.jangada.api.jangadapb.SessionCheckRequest;
@@ -10,7 +9,6 @@ import io.jangada.api.jangadapb.SessionCloseResponse;
 import io.jangada.api.jangadapb.SessionGrpc;
 import io.jangada.api.jangadapb.SessionOpenRequest;
 import io.jangada.api.jangadapb.SessionOpenResponse;
-import io.jangada.kv.Refusal;
 import io.jangada.node.CloseSessionOutcome;
 import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.session.SessionId;
@@ -39,9 +37,7 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
     @Override
     public void open(SessionOpenRequest request, StreamObserver<SessionOpenResponse> out) {
         CallContext call = CallContext.current();
-        if (!isAuthenticated(call, out)) {
-            return;
-        }
+        EtcdError.throwIfRefused(executor.checkAuthenticated(call.caller()));
         long ttl =
                 request.getTTL() == 0
                         ? SessionMetadata.TTL_SECONDS_DEFAULT
@@ -52,29 +48,27 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
         StateMemory state = executor.stateMemory();
         StateMemory.Growth growth = state.tryGrow(Use.SESSIONS, StateCosts.SESSION_BYTES);
         if (growth == null) {
-            out.onError(SessionErrors.busy(state.describeShortage(Use.SESSIONS)));
-            return;
+            throw SessionErrors.busy(state.describeShortage(Use.SESSIONS));
         }
         CompletableFuture<?> _ =
                 executor.replica()
+                        .node()
                         .openSession(Duration.ofSeconds(ttl))
                         .whenComplete((_, _) -> growth.close())
-                        .thenAcceptAsync(outcome -> respond(outcome, ttl, out), call.eventLoop());
+                        .thenAcceptAsync(outcome -> respond(outcome, ttl, out), call);
     }
 
     private void respond(
             OpenSessionOutcome outcome, long ttl, StreamObserver<SessionOpenResponse> out) {
         switch (outcome) {
-            case OpenSessionOutcome.Opened(SessionId id) -> {
-                out.onNext(
-                        SessionOpenResponse.newBuilder()
-                                .setHeader(executor.header())
-                                .setID(id.toString())
-                                .setTTL(ttl)
-                                .setWindow(SessionLimits.WINDOW)
-                                .build());
-                out.onCompleted();
-            }
+            case OpenSessionOutcome.Opened(SessionId id) ->
+                    executor.respond(
+                            out,
+                            SessionOpenResponse.newBuilder()
+                                    .setID(id.toString())
+                                    .setTTL(ttl)
+                                    .setWindow(SessionLimits.WINDOW)
+                                    .build());
             case OpenSessionOutcome.Rejected(var error) -> out.onError(SessionErrors.of(error));
             case OpenSessionOutcome.Failed(var why) -> out.onError(EtcdError.of(why).exception());
         }
@@ -83,28 +77,19 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
     @Override
     public void close(SessionCloseRequest request, StreamObserver<SessionCloseResponse> out) {
         CallContext call = CallContext.current();
-        if (!isAuthenticated(call, out)) {
-            return;
-        }
-        SessionId id;
-        try {
-            id = SessionHeaderParser.parseId("ID", request.getID());
-        } catch (StatusRuntimeException malformed) {
-            out.onError(malformed);
-            return;
-        }
+        EtcdError.throwIfRefused(executor.checkAuthenticated(call.caller()));
+        SessionId id = SessionHeaderParser.parseId("ID", request.getID());
         CompletableFuture<?> _ =
                 executor.replica()
+                        .node()
                         .closeSession(id)
-                        .thenAcceptAsync(outcome -> respond(outcome, out), call.eventLoop());
+                        .thenAcceptAsync(outcome -> respond(outcome, out), call);
     }
 
     private void respond(CloseSessionOutcome outcome, StreamObserver<SessionCloseResponse> out) {
         switch (outcome) {
-            case CloseSessionOutcome.Closed() -> {
-                out.onNext(SessionCloseResponse.newBuilder().setHeader(executor.header()).build());
-                out.onCompleted();
-            }
+            case CloseSessionOutcome.Closed() ->
+                    executor.respond(out, SessionCloseResponse.getDefaultInstance());
             case CloseSessionOutcome.Rejected(var error) -> out.onError(SessionErrors.of(error));
             case CloseSessionOutcome.Failed(var why) -> out.onError(EtcdError.of(why).exception());
         }
@@ -115,14 +100,5 @@ public final class SessionService extends SessionGrpc.SessionImplBase {
     public void check(SessionCheckRequest request, StreamObserver<SessionCheckResponse> out) {
         out.onNext(SessionCheckResponse.getDefaultInstance());
         out.onCompleted();
-    }
-
-    /** Returns false after sending an error to {@code out}. */
-    private boolean isAuthenticated(CallContext call, StreamObserver<?> out) {
-        Refusal refusal = executor.checkAuthenticated(call.caller());
-        if (refusal != null) {
-            out.onError(EtcdError.of(refusal).exception());
-        }
-        return refusal == null;
     }
 }

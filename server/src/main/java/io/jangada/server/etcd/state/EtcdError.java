@@ -9,6 +9,8 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.kv.Refusal;
 import io.jangada.node.Reason;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The errors that the services return, each with its gRPC code and text. Clients match on the text,
  * so it must not change.
@@ -130,36 +132,16 @@ public enum EtcdError {
         return exception;
     }
 
+    /** All refusals but one have the name of their error. */
     public static EtcdError of(Refusal refusal) {
-        return switch (refusal) {
-            case KEY_NOT_PROVIDED -> KEY_NOT_PROVIDED;
-            case KEY_NOT_FOUND -> KEY_NOT_FOUND;
-            case VALUE_PROVIDED -> VALUE_PROVIDED;
-            case LEASE_PROVIDED -> LEASE_PROVIDED;
-            case LEASE_NOT_FOUND -> LEASE_NOT_FOUND;
-            case LEASE_EXISTS -> LEASE_EXISTS;
-            case LEASE_TTL_TOO_LARGE -> LEASE_TTL_TOO_LARGE;
-            case NOT_KEEPER -> NOT_LEADER;
-            case TOO_MANY_OPERATIONS -> TOO_MANY_OPERATIONS;
-            case DUPLICATE_KEY -> DUPLICATE_KEY;
-            case INVALID_SORT_OPTION -> INVALID_SORT_OPTION;
-            case COMPACTED -> COMPACTED;
-            case FUTURE_REVISION -> FUTURE_REVISION;
-            case NO_SPACE -> NO_SPACE;
-            case USER_EMPTY -> USER_EMPTY;
-            case ROLE_EMPTY -> ROLE_EMPTY;
-            case USER_EXISTS -> USER_EXISTS;
-            case USER_NOT_FOUND -> USER_NOT_FOUND;
-            case ROLE_EXISTS -> ROLE_EXISTS;
-            case ROLE_NOT_FOUND -> ROLE_NOT_FOUND;
-            case ROLE_NOT_GRANTED -> ROLE_NOT_GRANTED;
-            case PERMISSION_NOT_GRANTED -> PERMISSION_NOT_GRANTED;
-            case PERMISSION_DENIED -> PERMISSION_DENIED;
-            case OLD_AUTH_REVISION -> OLD_AUTH_REVISION;
-            case NO_ROOT_USER -> NO_ROOT_USER;
-            case NO_ROOT_ROLE -> NO_ROOT_ROLE;
-            case INVALID_AUTH_MANAGEMENT -> INVALID_AUTH_MANAGEMENT;
-        };
+        return refusal == Refusal.NOT_KEEPER ? NOT_LEADER : valueOf(refusal.name());
+    }
+
+    /** Throws the error for the verdict of a check, unless that is null. */
+    public static void throwIfRefused(@Nullable Refusal refusal) {
+        if (refusal != null) {
+            throw of(refusal).exception();
+        }
     }
 
     public static EtcdError of(Reason reason) {
@@ -178,7 +160,12 @@ public enum EtcdError {
 
     /** Ends a call with this error before its service starts. */
     public <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call) {
-        call.close(exception.getStatus(), new Metadata());
+        return reject(call, status());
+    }
+
+    /** Like {@link #reject(ServerCall)}, for any status. */
+    public static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, Status status) {
+        call.close(status, new Metadata());
         return new ServerCall.Listener<>() {};
     }
 

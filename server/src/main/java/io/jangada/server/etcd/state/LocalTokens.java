@@ -2,19 +2,17 @@ package io.jangada.server.etcd.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.hash.Hashing;
+
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 
 import org.jspecify.annotations.Nullable;
 
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.function.LongSupplier;
-
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The tokens of logins without a quorum or on a full disk. The password was checked against users
@@ -23,7 +21,6 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class LocalTokens {
     private static final String PREFIX = "local:";
-    private static final String ALGORITHM = "HmacSHA256";
     private static final int KEY_BYTES = 32;
     private static final HexFormat HEX = HexFormat.of();
 
@@ -70,12 +67,6 @@ public final class LocalTokens {
 
     private String sign(String user, long issuedNanos, String passwordHash) {
         String claims = PREFIX + HEX.formatHex(user.getBytes(UTF_8)) + ":" + issuedNanos + ":";
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(key, ALGORITHM));
-            return claims + HEX.formatHex(mac.doFinal((claims + passwordHash).getBytes(UTF_8)));
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("the JDK lacks " + ALGORITHM, missing);
-        }
+        return claims + Hashing.hmacSha256(key).hashString(claims + passwordHash, UTF_8);
     }
 }

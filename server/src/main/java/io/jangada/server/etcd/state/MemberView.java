@@ -14,11 +14,13 @@ import java.util.function.Supplier;
 /**
  * The member list as clients see it: the Raft configuration joined with the attributes that members
  * have published. Thread-safe.
+ *
+ * @param configurations supplies the current configuration
+ * @param initialAddresses the initial peer URLs, used for members whose URLs the configuration does
+ *     not contain
  */
-public final class MemberView {
-    private final Supplier<Members> members;
-    private final MemberAttributes attributes;
-    private final Addresses initialAddresses;
+public record MemberView(
+        Supplier<Members> configurations, MemberAttributes attributes, Addresses initialAddresses) {
 
     /**
      * One member of the cluster.
@@ -42,21 +44,9 @@ public final class MemberView {
         }
     }
 
-    /**
-     * @param members supplies the current configuration
-     * @param initialAddresses the initial peer URLs, used for members whose URLs the configuration
-     *     does not contain
-     */
-    public MemberView(
-            Supplier<Members> members, MemberAttributes attributes, Addresses initialAddresses) {
-        this.members = members;
-        this.attributes = attributes;
-        this.initialAddresses = initialAddresses;
-    }
-
     /** The configuration in effect on this member. */
     public Members members() {
-        return members.get();
+        return configurations.get();
     }
 
     /** Returns the members, ordered by ID. */

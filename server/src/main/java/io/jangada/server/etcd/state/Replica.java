@@ -16,22 +16,17 @@ import io.jangada.kv.auth.Caller;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.Clock;
-import io.jangada.node.CloseSessionOutcome;
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.Node;
 import io.jangada.node.NodeMetrics;
-import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
-import io.jangada.node.Stats;
 import io.jangada.node.TransferOutcome;
-import io.jangada.node.VersionSupport;
 import io.jangada.node.session.RequestId;
-import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionStats;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
@@ -42,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -158,19 +152,16 @@ public final class Replica implements TimerHost {
     }
 
     /** See {@link Node#propose(RequestId, Bytes, Bytes)}. */
-    public CompletableFuture<SessionOutcome<Result>> proposeInSession(
-            RequestId id, Bytes command, Bytes identity) {
-        return isTooLarge(command)
-                ? CompletableFuture.completedFuture(new SessionOutcome.Failed<>(Reason.TOO_LARGE))
-                : node.propose(id, command, identity);
-    }
-
-    public CompletableFuture<OpenSessionOutcome> openSession(Duration idleTimeout) {
-        return node.openSession(idleTimeout);
-    }
-
-    public CompletableFuture<CloseSessionOutcome> closeSession(SessionId id) {
-        return node.closeSession(id);
+    public void proposeInSession(
+            RequestId id,
+            Bytes command,
+            Bytes identity,
+            Consumer<SessionOutcome<Result>> callback) {
+        if (isTooLarge(command)) {
+            callback.accept(new SessionOutcome.Failed<>(Reason.TOO_LARGE));
+        } else {
+            CompletableFuture<?> _ = node.propose(id, command, identity).thenAccept(callback);
+        }
     }
 
     public SessionStats sessionStats() {
@@ -279,6 +270,11 @@ public final class Replica implements TimerHost {
         return counters;
     }
 
+    /** Returns the node, for the operations to which this class adds nothing. */
+    public Node<Result> node() {
+        return node;
+    }
+
     @Override
     public Store store() {
         return store.get().store();
@@ -325,17 +321,8 @@ public final class Replica implements TimerHost {
         return node.followers();
     }
 
-    /** See {@link Node#memberVersions}. */
-    public Map<ServerId, VersionSupport> memberVersions() {
-        return node.memberVersions();
-    }
-
     public NodeMetrics nodeMetrics() {
         return node.metrics();
-    }
-
-    public Stats stats() {
-        return node.stats();
     }
 
     /** Returns the leader of the current term, or null if this member knows none. */
@@ -400,23 +387,14 @@ public final class Replica implements TimerHost {
      * depth.
      */
     public static boolean growsStore(Command command) {
-        return switch (command) {
-            case Put _, LeaseGrant _ -> true;
-            case Txn txn -> containsPut(txn.success()) || containsPut(txn.failure());
-            case io.jangada.kv.DeleteRange _,
-                    io.jangada.kv.Compact _,
-                    io.jangada.kv.LeaseRevoke _,
-                    io.jangada.kv.LeaseKeeper _,
-                    io.jangada.kv.LeaseCheckpoint _,
-                    io.jangada.kv.Disarm _ ->
-                    false;
-        };
+        return command instanceof LeaseGrant
+                || (command instanceof Operation operation && containsPut(operation));
     }
 
-    private static boolean containsPut(List<Operation> operations) {
-        return operations.stream()
-                .anyMatch(operation ->
-                        operation instanceof Put
-                                || (operation instanceof Txn txn && growsStore(txn)));
+    private static boolean containsPut(Operation operation) {
+        return operation instanceof Txn txn
+                ? txn.success().stream().anyMatch(Replica::containsPut)
+                        || txn.failure().stream().anyMatch(Replica::containsPut)
+                : operation instanceof Put;
     }
 }

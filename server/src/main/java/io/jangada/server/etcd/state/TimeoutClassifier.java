@@ -12,22 +12,13 @@ import java.util.function.Supplier;
  * change or a lost connection. It names neither if there is no leader at the timeout. etcd
  * considers elections up to two election timeouts after the proposal started; this class considers
  * those until it timed out.
+ *
+ * @param voters supplies the current voters
+ * @param connected whether a member has been connected to this one continuously since a given
+ *     {@link System#nanoTime}
  */
-public final class TimeoutClassifier {
-    private final Supplier<? extends Collection<ServerId>> voters;
-    private final BiPredicate<ServerId, Long> connected;
-
-    /**
-     * @param voters supplies the current voters
-     * @param connected whether a member has been connected to this one continuously since a given
-     *     {@link System#nanoTime}
-     */
-    public TimeoutClassifier(
-            Supplier<? extends Collection<ServerId>> voters,
-            BiPredicate<ServerId, Long> connected) {
-        this.voters = voters;
-        this.connected = connected;
-    }
+public record TimeoutClassifier(
+        Supplier<? extends Collection<ServerId>> voters, BiPredicate<ServerId, Long> connected) {
 
     /**
      * Returns the error for a proposal that started at {@code startNanos}, when this member's

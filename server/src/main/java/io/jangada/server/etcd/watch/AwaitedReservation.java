@@ -19,7 +19,7 @@ final class AwaitedReservation {
      */
     AwaitedReservation(CallContext call, MemoryKind kind, Runnable retry) {
         this.reservation = call.memory().newReservation(kind);
-        this.onGranted = () -> call.eventLoop().execute(retry);
+        this.onGranted = () -> call.execute(retry);
     }
 
     /** Returns whether {@code bytes} are reserved, and otherwise waits for them. */

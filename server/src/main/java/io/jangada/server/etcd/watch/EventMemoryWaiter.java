@@ -89,12 +89,10 @@ final class EventMemoryWaiter {
                         onGranted(next);
                         onUnblocked.run();
                     };
-            if (next.resizeOrWait(wantedBytes, () -> call.eventLoop().execute(resume))) {
+            if (next.resizeOrWait(wantedBytes, () -> call.execute(resume))) {
                 onGranted(next);
             } else if (readBytes >= wantedBytes) {
-                var _ =
-                        call.eventLoop()
-                                .schedule(next::expedite, EXPEDITE_SECONDS, TimeUnit.SECONDS);
+                var _ = call.schedule(next::expedite, EXPEDITE_SECONDS, TimeUnit.SECONDS);
             }
         }
         return !blocked;
@@ -103,9 +101,7 @@ final class EventMemoryWaiter {
     private synchronized void onGranted(Reservation granted) {
         waiting = false;
         blocked = false;
-        var _ =
-                call.eventLoop()
-                        .schedule(() -> expire(granted), UNUSED_SECONDS_MAX, TimeUnit.SECONDS);
+        var _ = call.schedule(() -> expire(granted), UNUSED_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
     private synchronized void expire(Reservation granted) {

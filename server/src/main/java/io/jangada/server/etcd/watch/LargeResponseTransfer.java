@@ -87,12 +87,11 @@ final class LargeResponseTransfer implements AutoCloseable {
                 call.blockingExecutor().execute(this::measure);
                 return;
             }
-            call.eventLoop()
-                    .execute(() -> {
-                        measuring = false;
-                        measured = part;
-                        onMeasured.run();
-                    });
+            call.execute(() -> {
+                measuring = false;
+                measured = part;
+                onMeasured.run();
+            });
         } catch (RuntimeException | OutOfMemoryError fault) {
             Status _ = fail(fault);
         }
@@ -101,7 +100,7 @@ final class LargeResponseTransfer implements AutoCloseable {
     private Status fail(Throwable fault) {
         Status status = response.isClosed() ? Status.CANCELLED : StoreReaders.statusOf(fault);
         failure = status;
-        call.eventLoop().execute(onMeasured);
+        call.execute(onMeasured);
         return status;
     }
 

@@ -5,6 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 
 import io.grpc.ServerCall;
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.server.streaming.MessageBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
@@ -20,7 +21,7 @@ import java.util.List;
  * @param bytes the size of the messages without their gRPC prefixes
  */
 record WatchResponseBatch(List<? extends AddressedResponse> responses, int bytes)
-        implements WatchOutput {
+        implements MessageBatch {
     /** The gRPC prefix of each message: a compression flag and the length. */
     static final int PREFIX_BYTES = 1 + Integer.BYTES;
 

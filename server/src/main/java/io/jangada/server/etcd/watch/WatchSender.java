@@ -9,6 +9,7 @@ import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.watch.WatchSendQueue.Entry;
 import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.streaming.MessageBatch;
 import io.jangada.server.streaming.PieceWriter;
 import io.jangada.server.streaming.StreamedMessage;
 
@@ -49,7 +50,7 @@ final class WatchSender {
 
     private final WatchDispatcher dispatcher;
     private final WatchSendQueue queue;
-    private final ServerCallStreamObserver<WatchOutput> out;
+    private final ServerCallStreamObserver<MessageBatch> out;
     private final CallContext call;
     private final boolean json;
     private final Owner owner;
@@ -85,7 +86,7 @@ final class WatchSender {
     WatchSender(
             WatchDispatcher dispatcher,
             WatchSendQueue queue,
-            ServerCallStreamObserver<WatchOutput> out,
+            ServerCallStreamObserver<MessageBatch> out,
             CallContext call,
             Owner owner) {
         this.dispatcher = dispatcher;
@@ -223,7 +224,7 @@ final class WatchSender {
             afterSlices = () -> {};
             then.run();
         }
-        out.onNext(new WatchOutput.Slice(data, completed > 0 ? 1 : 0, completed));
+        out.onNext(new MessageSlice(data, completed > 0 ? 1 : 0, completed));
     }
 
     private boolean sendLarge(Entry entry, LargeWatchResponse response) {
@@ -263,7 +264,7 @@ final class WatchSender {
     private void send(StreamedMessage message) {
         writing = message;
         if (json) {
-            out.onNext(new WatchOutput.Streamed(message));
+            message.sendTo(out);
             return;
         }
         PieceWriter.Sink sink =

@@ -1,28 +1,20 @@
 package io.jangada.server.etcd.watch;
 
-import io.grpc.BindableService;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
+import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ServiceLimits;
+import io.jangada.server.streaming.MessageBatch;
 
 /**
  * etcd's Watch service: streams changes, live or from a past revision. A stream carries any number
  * of watchers.
  */
-public final class WatchService implements BindableService {
-    /** The responses are batches, which the transports encode without a marshaller. */
-    @SuppressWarnings("unchecked")
-    private static final MethodDescriptor<WatchRequest, WatchOutput> WATCH =
-            (MethodDescriptor<WatchRequest, WatchOutput>)
-                    (MethodDescriptor<WatchRequest, ?>) WatchGrpc.getWatchMethod();
+public final class WatchService extends WatchGrpc.WatchImplBase {
 
     /** A stream's objects, and the short backlog for which it needs no further reservation. */
     private static final int STREAM_BYTES = 4 << 10;
@@ -39,26 +31,10 @@ public final class WatchService implements BindableService {
     }
 
     @Override
-    public ServerServiceDefinition bindService() {
-        ServiceDescriptor watch = WatchGrpc.getServiceDescriptor();
-        return ServerServiceDefinition.builder(
-                        ServiceDescriptor.newBuilder(watch.getName())
-                                .setSchemaDescriptor(watch.getSchemaDescriptor())
-                                .addMethod(WATCH)
-                                .build())
-                .addMethod(WATCH, ServerCalls.asyncBidiStreamingCall(this::watch))
-                .build();
-    }
-
-    private StreamObserver<WatchRequest> watch(StreamObserver<WatchOutput> out) {
+    public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
+        @SuppressWarnings("unchecked") // The transports encode batches without a marshaller.
+        var batches = (ServerCallStreamObserver<MessageBatch>) (StreamObserver<?>) out;
         return OpenCalls.startStream(
-                out,
-                STREAM_BYTES,
-                () ->
-                        new WatchStream(
-                                executor,
-                                dispatcher,
-                                limits,
-                                (ServerCallStreamObserver<WatchOutput>) out));
+                out, STREAM_BYTES, () -> new WatchStream(executor, dispatcher, limits, batches));
     }
 }

@@ -21,6 +21,7 @@ import io.jangada.server.etcd.rpc.ServiceLimits;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.memory.BatchedReservation;
 import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.streaming.MessageBatch;
 
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +33,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 
 /**
  * One client's watch stream and its watchers. Owned by the connection's event loop, except for
@@ -64,9 +65,8 @@ final class WatchStream
     private final WatchDispatcher dispatcher;
     private final ServiceLimits limits;
     private final CallContext call = CallContext.current();
-    private final ServerCallStreamObserver<WatchOutput> out;
-    private final ScheduledExecutorService loop;
-    private final ScheduledFuture<?> progressTimer;
+    private final ServerCallStreamObserver<MessageBatch> out;
+    private final Future<?> progressTimer;
     private final WatchSendQueue queue;
     private final WatchSender sender;
 
@@ -114,7 +114,7 @@ final class WatchStream
             RequestExecutor executor,
             WatchDispatcher dispatcher,
             ServiceLimits limits,
-            ServerCallStreamObserver<WatchOutput> out) {
+            ServerCallStreamObserver<MessageBatch> out) {
         this.queue = dispatcher.newSendQueue(call);
         this.watcherMemory =
                 new BatchedReservation(
@@ -124,19 +124,16 @@ final class WatchStream
         this.dispatcher = dispatcher;
         this.limits = limits;
         this.out = out;
-        this.loop = call.eventLoop();
         long every = limits.progressInterval().toMillis();
         long first = every + ThreadLocalRandom.current().nextLong(1 + every / 10);
-        this.progressTimer =
-                loop.scheduleAtFixedRate(
-                        this::sendPeriodicProgress, first, first, TimeUnit.MILLISECONDS);
-        out.setOnReadyHandler(() -> loop.execute(sender::drain));
+        this.progressTimer = call.repeat(this::sendPeriodicProgress, first, TimeUnit.MILLISECONDS);
+        out.setOnReadyHandler(() -> call.execute(sender::drain));
         call.whenEnded(() ->
-                loop.execute(() -> {
+                call.execute(() -> {
                     end();
                     sender.releaseTransport();
                 }));
-        out.setOnCancelHandler(() -> loop.execute(this::end));
+        out.setOnCancelHandler(() -> call.execute(this::end));
         this.user = call.caller().name();
         this.checkedAuthRevision = executor.guard().revision();
         dispatcher.register(this);
@@ -146,12 +143,12 @@ final class WatchStream
 
     @Override
     public void stop() {
-        loop.execute(() -> fail(EtcdError.STOPPED));
+        call.execute(() -> abort(EtcdError.STOPPED.status()));
     }
 
     @Override
     public void checkPermissions() {
-        loop.execute(this::enforcePermissions);
+        call.execute(this::enforcePermissions);
     }
 
     /**
@@ -165,7 +162,7 @@ final class WatchStream
                 && subscriptions.values().stream()
                         .anyMatch(each ->
                                 executor.guard().checkExistingWatch(user, each.span()) != null)) {
-            fail(EtcdError.STOPPED);
+            abort(EtcdError.STOPPED.status());
         }
         checkedAuthRevision = now;
     }
@@ -325,7 +322,7 @@ final class WatchStream
     }
 
     private void afterRequests(Runnable action) {
-        dispatcher.afterRequests(() -> loop.execute(action));
+        dispatcher.afterRequests(() -> call.execute(action));
     }
 
     /**
@@ -341,23 +338,19 @@ final class WatchStream
             return;
         }
         List<Watcher> watchers = targets.stream().map(WatchSubscription::watcher).toList();
-        dispatcher
-                .watches()
-                .progress(
-                        watchers,
-                        revision -> {
-                            WatchResponse response = responseBuilder(id, revision).build();
-                            flushToEventLoop(); // earlier events come first
-                            loop.execute(() -> {
-                                if (!ended && stillValid.getAsBoolean()) {
-                                    for (int i = 0;
-                                            i < notifications && !queue.isOverdrawn();
-                                            i++) {
-                                        send(response);
-                                    }
-                                }
-                            });
-                        });
+        LongConsumer notify =
+                revision -> {
+                    WatchResponse response = responseBuilder(id, revision).build();
+                    flushToEventLoop(); // earlier events come first
+                    call.execute(() -> {
+                        if (!ended && stillValid.getAsBoolean()) {
+                            for (int i = 0; i < notifications && !queue.isOverdrawn(); i++) {
+                                send(response);
+                            }
+                        }
+                    });
+                };
+        dispatcher.watches().progress(watchers, notify);
         dispatcher.wake();
     }
 
@@ -409,7 +402,7 @@ final class WatchStream
         // No write of this stream follows if it has drained meanwhile, or if others hold the
         // memory.
         if (!retryRequested.getAndSet(true)) {
-            loop.execute(() -> {
+            call.execute(() -> {
                 retryRequested.set(false);
                 sender.drain();
             });
@@ -434,7 +427,7 @@ final class WatchStream
             return 0;
         }
         List<WatchSendQueue.Entry> responses = queue.takeStaged();
-        loop.execute(() -> {
+        call.execute(() -> {
             enforcePermissions(); // Permissions are at least as recent as these events.
             enqueue(responses);
             sender.drain();
@@ -461,7 +454,7 @@ final class WatchStream
     /** Cancels a watcher whose next revision has been compacted. */
     void cancelCompacted(WatchSubscription subscription, long compactRevision) {
         flushToEventLoop(); // earlier events come first
-        loop.execute(() -> {
+        call.execute(() -> {
             if (subscriptions.remove(subscription.id(), subscription)) {
                 remove(List.of(subscription));
                 boolean _ = watcherMemory.forceAdd(COMPACTED_ID_BYTES);
@@ -521,10 +514,6 @@ final class WatchStream
     @Override
     public void onError(Throwable cause) {
         end();
-    }
-
-    private void fail(EtcdError error) {
-        abort(error.status());
     }
 
     @Override

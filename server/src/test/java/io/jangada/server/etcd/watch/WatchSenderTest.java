@@ -28,6 +28,7 @@ import io.jangada.server.memory.CallMemory;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.memory.Reservation;
+import io.jangada.server.streaming.MessageBatch;
 import io.jangada.server.streaming.StreamedMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -296,7 +297,7 @@ final class WatchSenderTest {
     }
 
     /** A gRPC client that takes a given number of writes, with its sender. */
-    private final class Client extends ServerCallStreamObserver<WatchOutput>
+    private final class Client extends ServerCallStreamObserver<MessageBatch>
             implements WatchSender.Owner {
         final CompletableFuture<Boolean> firstMessage = new CompletableFuture<>();
         final Call call = new Call();
@@ -357,7 +358,7 @@ final class WatchSenderTest {
         }
 
         @Override
-        public void onNext(WatchOutput output) {
+        public void onNext(MessageBatch output) {
             writesLeft--;
             ByteBuf bytes = output.encode(UnpooledByteBufAllocator.DEFAULT);
             largestWrite = Math.max(largestWrite, bytes.readableBytes());
