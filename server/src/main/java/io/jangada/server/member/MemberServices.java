@@ -26,8 +26,8 @@ import io.jangada.server.etcd.kv.KvService;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher;
 import io.jangada.server.etcd.lease.LeaseService;
 import io.jangada.server.etcd.lock.ElectionService;
+import io.jangada.server.etcd.lock.EtcdLockService;
 import io.jangada.server.etcd.lock.LockClaims;
-import io.jangada.server.etcd.lock.LockService;
 import io.jangada.server.etcd.maintenance.BackupSettings;
 import io.jangada.server.etcd.maintenance.HealthService;
 import io.jangada.server.etcd.maintenance.MaintenanceService;
@@ -161,7 +161,7 @@ final class MemberServices implements AutoCloseable {
                         new ReadmissionService(executor, cluster, raft.bootGuard()),
                         new WatchService(executor, state.watches(), limits),
                         new LeaseService(executor, leaseRenewals),
-                        new LockService(executor, state.watches(), claims),
+                        new EtcdLockService(executor, state.watches(), claims),
                         new ElectionService(executor, state.watches(), claims),
                         new AuthService(executor, auth, state.tokens(), config.bcryptCost()),
                         new SessionService(executor),

@@ -15,12 +15,13 @@ import io.jangada.server.etcd.watch.WatchDispatcher;
 import java.util.function.Consumer;
 
 /** etcd's Lock service, for clients that do not build locks from keys and leases themselves. */
-public final class LockService extends LockGrpc.LockImplBase {
+public final class EtcdLockService extends LockGrpc.LockImplBase {
     private final RequestExecutor executor;
     private final WatchDispatcher dispatcher;
     private final LockClaims claims;
 
-    public LockService(RequestExecutor executor, WatchDispatcher dispatcher, LockClaims claims) {
+    public EtcdLockService(
+            RequestExecutor executor, WatchDispatcher dispatcher, LockClaims claims) {
         this.executor = executor;
         this.dispatcher = dispatcher;
         this.claims = claims;
