@@ -18,6 +18,7 @@ import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -88,6 +89,9 @@ public final class LeaseExpirer {
     private final Executor afterGrace;
     private final TrackedLeases leases = new TrackedLeases();
 
+    /** The leases whose revocation has ended with an unknown outcome. */
+    private final List<TrackedLease> undecided = new ArrayList<>();
+
     private long term;
 
     /** The fencing token under which this member owns the leases in {@link #term}, or 0. */
@@ -129,6 +133,7 @@ public final class LeaseExpirer {
         syncWithStore();
         leases.removeDropped();
         holdUnacknowledged();
+        settleRevocations();
         revokeExpired();
         checkpointRemainingTimes();
     }
@@ -173,6 +178,7 @@ public final class LeaseExpirer {
 
     private void reset() {
         leases.clear();
+        undecided.clear();
         store = null;
         ownerToken = 0;
         ownsLeases = false;
@@ -257,20 +263,47 @@ public final class LeaseExpirer {
             boolean due =
                     now - each.deadlineNanos >= 0
                             && (each.revoking || revocationsInFlight < REVOCATIONS_MAX);
-            if (due && verifyStillGranted(each)) {
+            if (due && verifyStillGranted(each) && !each.revocationPending) {
                 revocationsInFlight += each.revoking ? 0 : 1;
                 each.revoking = true;
                 each.deadlineNanos = now + REVOKE_RETRY_NANOS;
-                propose(
-                        new LeaseRevoke(each.id, ownerToken),
-                        // Whatever the result, the lease is gone once this is applied.
-                        status -> {
-                            if (status == ProposalStatus.APPLIED) {
-                                drop(each);
-                            }
-                        });
+                revoke(each);
             }
         }
+    }
+
+    private void revoke(TrackedLease lease) {
+        lease.revocationPending = true;
+        propose(
+                new LeaseRevoke(lease.id, ownerToken),
+                status -> {
+                    switch (status) {
+                        case APPLIED -> drop(lease); // Whatever the result, the lease is gone.
+                        case REFUSED -> lease.revocationPending = false;
+                        case UNKNOWN -> undecided.add(lease);
+                    }
+                });
+    }
+
+    /**
+     * Proposes a command without effect. The node never applies a failed proposal after a later one
+     * of the same member, so the store then shows which revocations have to be repeated.
+     */
+    private void settleRevocations() {
+        if (undecided.isEmpty()) {
+            return;
+        }
+        List<TrackedLease> batch = List.copyOf(undecided);
+        undecided.clear();
+        propose(
+                new LeaseCheckpoint(ownerToken, List.of()),
+                status -> {
+                    if (status == ProposalStatus.APPLIED) {
+                        batch.forEach(each -> each.revocationPending = false);
+                    } else {
+                        undecided.addAll(batch);
+                    }
+                });
     }
 
     /**

@@ -24,6 +24,9 @@ final class TrackedLease {
 
     boolean revoking;
 
+    /** Whether a revocation may still be applied. A second one could hit the next grant. */
+    boolean revocationPending;
+
     /** Whether its time does not run yet, because the client may still wait for the grant. */
     boolean held;
 

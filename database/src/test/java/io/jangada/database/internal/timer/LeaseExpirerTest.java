@@ -61,6 +61,9 @@ class LeaseExpirerTest {
         private boolean holdsProposals;
         private boolean rejectsProposals;
 
+        /** Whether proposals time out, although they are held and applied later. */
+        private boolean timesOut;
+
         /** Whether the state machine is stuck, so that {@link #confirmLeadership} waits. */
         private boolean stalled;
 
@@ -87,6 +90,9 @@ class LeaseExpirerTest {
             Runnable applied = () -> callback.accept(new Outcome.Applied<>(0, apply(command)));
             if (rejectsProposals) {
                 callback.accept(new Outcome.Refused<>(Reason.BUSY));
+            } else if (timesOut) {
+                held.add(() -> apply(command));
+                callback.accept(new Outcome.Refused<>(Reason.TIMED_OUT));
             } else if (holdsProposals) {
                 held.add(applied);
             } else {
@@ -376,6 +382,57 @@ class LeaseExpirerTest {
         int before = log.size();
         one.tickUntil(1_500);
         assertThat(log).hasSize(before);
+    }
+
+    @Test
+    void pendingExpiryIsNotRepeatedAgainstTheNextGrant() {
+        one.becomeLeader(1);
+        one.holdsProposals = true;
+        assertGrantAfterExpirySurvives();
+    }
+
+    @Test
+    void timedOutExpiryIsNotRepeatedAgainstTheNextGrant() {
+        one.becomeLeader(1);
+        one.timesOut = true;
+        assertGrantAfterExpirySurvives();
+    }
+
+    /** A client sees the expiry on a follower and grants the ID again, while the leader lags. */
+    private void assertGrantAfterExpirySurvives() {
+        apply(new LeaseGrant(7, 10));
+        one.tickUntil(1_020);
+        one.held.remove().run();
+        assertThat(exists(7)).isFalse();
+        apply(new LeaseGrant(7, LONG_TTL));
+        one.timesOut = false;
+        one.release();
+        one.tickUntil(1_030);
+        assertThat(exists(7)).isTrue();
+    }
+
+    @Test
+    void repeatsTimedOutExpiryThatWasLost() {
+        one.becomeLeader(1);
+        apply(new LeaseGrant(7, 10));
+        one.timesOut = true;
+        one.tickUntil(1_020);
+        one.timesOut = false;
+        one.tickUntil(1_024);
+        assertThat(exists(7)).isFalse();
+    }
+
+    /** A documented limit: the command names the lease's ID, and not its grant. */
+    @Test
+    void expiryInFlightEndsALeaseThatAClientRevokedAndGrantedAgain() {
+        one.becomeLeader(1);
+        apply(new LeaseGrant(7, 10));
+        one.holdsProposals = true;
+        one.tickUntil(1_011);
+        apply(new LeaseRevoke(7, 0));
+        apply(new LeaseGrant(7, LONG_TTL));
+        one.release();
+        assertThat(exists(7)).isFalse();
     }
 
     @Test
