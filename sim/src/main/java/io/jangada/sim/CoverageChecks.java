@@ -58,31 +58,13 @@ final class CoverageChecks {
     }
 
     /** Some cases need particular faults, so only the mix has to reach all of them. */
-    static int checkDatabaseCoverage(SeedStatistics statistics, Family family) {
-        return checkCases(statistics, family, "database", DatabaseLoad.cases(), SEEDS_TO_PUBLISH);
-    }
-
-    /** Like {@link #checkDatabaseCoverage}, for the workloads with durable state machines. */
-    static int checkDurableCoverage(
-            SeedStatistics statistics, Family family, WorkloadKind workload) {
-        List<String> all = workload.durableCases().stream().map(DurableCase::label).toList();
-        return all.isEmpty()
-                ? 0
-                : checkCases(statistics, family, "durable", all, SEEDS_TO_REACH_CASES);
-    }
-
-    /** Like {@link #checkDatabaseCoverage}, for the consistency workload. */
-    static int checkConsistencyCoverage(SeedStatistics statistics, Family family) {
-        List<String> all =
-                Stream.of(ConsistencyCase.values())
-                        .filter(ConsistencyCase::isCommon)
-                        .map(ConsistencyCase::label)
-                        .toList();
-        return checkCases(statistics, family, "consistency", all, SEEDS_TO_REACH_CASES);
-    }
-
-    private static int checkCases(
-            SeedStatistics statistics, Family family, String kind, List<String> all, int seedsMin) {
+    static int checkCases(SeedStatistics statistics, Family family, WorkloadKind workload) {
+        List<String> all = casesOf(workload);
+        if (all.isEmpty()) {
+            return 0;
+        }
+        String kind = workload.durableCases().isEmpty() ? workload.word() : "durable";
+        int seedsMin = workload == WorkloadKind.DATABASE ? SEEDS_TO_PUBLISH : SEEDS_TO_REACH_CASES;
         List<String> unreached = statistics.unreached(all);
         print(
                 "%s cases reached: %d of %d"
@@ -91,5 +73,17 @@ final class CoverageChecks {
             return Main.fail("no run reached " + String.join(", ", unreached));
         }
         return 0;
+    }
+
+    private static List<String> casesOf(WorkloadKind workload) {
+        return switch (workload) {
+            case DATABASE -> DatabaseLoad.cases();
+            case CONSISTENCY ->
+                    Stream.of(ConsistencyCase.values())
+                            .filter(ConsistencyCase::isCommon)
+                            .map(ConsistencyCase::label)
+                            .toList();
+            default -> workload.durableCases().stream().map(DurableCase::label).toList();
+        };
     }
 }

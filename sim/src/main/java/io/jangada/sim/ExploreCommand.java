@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /** The {@code explore} command: model-checks every interleaving of a few servers, within bounds. */
 @Command(
@@ -171,14 +172,8 @@ final class ExploreCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         startNanos = nanoTime.getAsLong();
         boolean allSizes =
-                servers == null
-                        && terms == null
-                        && entries == null
-                        && crashes == null
-                        && duplicates == null
-                        && drops == null
-                        && heartbeats == null
-                        && requests == null;
+                Stream.of(servers, terms, entries, crashes, duplicates, drops, heartbeats, requests)
+                        .allMatch(Objects::isNull);
         List<ModelBounds> sizes;
         try {
             sizes = allSizes ? builtInSizes() : List.of(bounds());
@@ -221,19 +216,15 @@ final class ExploreCommand implements Callable<Integer> {
 
     private ModelBounds bounds() {
         return new ModelBounds(
-                orDefault(servers, 3),
-                orDefault(terms, 2),
-                orDefault(entries, 0),
-                orDefault(crashes, 0),
-                orDefault(duplicates, 0),
-                orDefault(drops, 0),
-                orDefault(heartbeats, 0),
+                Objects.requireNonNullElse(servers, 3),
+                Objects.requireNonNullElse(terms, 2),
+                Objects.requireNonNullElse(entries, 0),
+                Objects.requireNonNullElse(crashes, 0),
+                Objects.requireNonNullElse(duplicates, 0),
+                Objects.requireNonNullElse(drops, 0),
+                Objects.requireNonNullElse(heartbeats, 0),
                 feature(),
-                orDefault(requests, 1));
-    }
-
-    private static int orDefault(@Nullable Integer given, int otherwise) {
-        return given == null ? otherwise : given;
+                Objects.requireNonNullElse(requests, 1));
     }
 
     private Reductions reductions() {

@@ -1,8 +1,5 @@
 package io.jangada.sim;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +18,6 @@ record MetricMeasurement(
         String date,
         double seconds,
         Map<String, Long> counts) {
-    private static final Gson GSON =
-            new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
 
     /** Creates a measurement that took {@code nanos}, stamped with the current commit and date. */
     static MetricMeasurement of(
@@ -38,17 +33,17 @@ record MetricMeasurement(
     }
 
     static Path file(Path root, TestQualityMetric metric) {
-        return root.resolve("docs/scoreboard/" + metric.fileName() + ".json");
+        return RowResult.file(root, metric.fileName());
     }
 
     static MetricMeasurement read(Path file) throws IOException {
-        return GSON.fromJson(Files.readString(file), MetricMeasurement.class);
+        return RowResult.GSON.fromJson(Files.readString(file), MetricMeasurement.class);
     }
 
     /** Writes the metric's JSON file and updates its line on the scoreboard page. */
     void write(Path root, TestQualityMetric metric) throws IOException {
         Files.createDirectories(root.resolve("docs/scoreboard"));
-        Files.writeString(file(root, metric), GSON.toJson(this) + "\n");
+        Files.writeString(file(root, metric), RowResult.GSON.toJson(this) + "\n");
         Path page = root.resolve(ScoreboardPage.FILE);
         String text =
                 new ScoreboardPage(Files.readString(page)).with(metric, metric.summary(counts));

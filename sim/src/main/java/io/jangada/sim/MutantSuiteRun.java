@@ -12,38 +12,19 @@ import io.jangada.sim.mutants.MutantTable;
 import io.jangada.sim.mutants.MutantTotals;
 import io.jangada.sim.mutants.MutantVerdict;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 
-/** Runs the mutants for {@code sim --mutants} and prints the table of results. */
-final class MutantSuiteRun {
-    private static final long MINUTE_NANOS = 60_000_000_000L;
-
-    private final List<String> only;
-    private final long from;
-    private final int seeds;
-    private final long timeoutNanos;
-    private final int threads;
-
-    /**
-     * Creates a run.
-     *
-     * @param only ids of the mutants to run; empty for all
-     * @param minutes time limit for each mutant, or null for none
-     */
-    MutantSuiteRun(List<String> only, long from, int seeds, @Nullable Double minutes, int threads) {
-        this.only = List.copyOf(only);
-        this.from = from;
-        this.seeds = seeds;
-        this.timeoutNanos = minutes == null ? Long.MAX_VALUE : (long) (minutes * MINUTE_NANOS);
-        this.threads = threads;
-    }
+/**
+ * Runs the mutants for {@code sim --mutants} and prints the table of results.
+ *
+ * @param only ids of the mutants to run; empty for all
+ * @param timeoutNanos time limit for each mutant
+ */
+record MutantSuiteRun(List<String> only, long from, int seeds, long timeoutNanos, int threads) {
 
     /**
      * Runs the mutants and returns the exit status.
@@ -69,7 +50,7 @@ final class MutantSuiteRun {
                         .filter(mutant -> only.isEmpty() || only.contains(mutant.id()))
                         .toList();
         long started = System.nanoTime();
-        List<MutantResult> rows = rows(root, chosen, !write, new StderrListener());
+        List<MutantResult> rows = rows(root, chosen, !write);
         MutantTable.lines(rows).forEach(Main::print);
         boolean good = rows.stream().allMatch(MutantResult::isSuccess);
         if (write && !good) {
@@ -89,35 +70,15 @@ final class MutantSuiteRun {
     }
 
     /** Runs the mutants and then the unmutated code, and returns all results. */
-    List<MutantResult> rows(
-            Path root, List<Mutant> mutants, boolean known, MutantRunner.RunListener progress)
+    private List<MutantResult> rows(Path root, List<Mutant> mutants, boolean known)
             throws IOException, InterruptedException {
         MutantRunner.SearchLimits plan =
                 new MutantRunner.SearchLimits(from, seeds, timeoutNanos, known);
         try (MutantCompiler workshop =
                 new MutantCompiler(root, System.getProperty("java.class.path"))) {
-            return new MutantRunner(workshop, plan, System::nanoTime, progress)
-                    .run(mutants, this::runInParallel);
+            return new MutantRunner(workshop, plan, System::nanoTime, MutantSuiteRun::printProgress)
+                    .run(mutants, tasks -> ParallelTasks.runAll(tasks, threads));
         }
-    }
-
-    private record IndexedResult(int index, MutantResult row) {}
-
-    private List<MutantResult> runInParallel(List<Supplier<MutantResult>> work)
-            throws InterruptedException {
-        MutantResult[] rows = new MutantResult[work.size()];
-        try (ParallelTasks<IndexedResult> workers =
-                new ParallelTasks<>(
-                        n -> new IndexedResult((int) n, work.get((int) n).get()),
-                        0,
-                        work.size() - 1,
-                        threads)) {
-            for (int i = 0; i < rows.length; i++) {
-                IndexedResult done = workers.next();
-                rows[done.index()] = done.row();
-            }
-        }
-        return List.of(rows);
     }
 
     private static MetricMeasurement reading(Path root, List<MutantResult> rows, long nanos)
@@ -138,13 +99,7 @@ final class MutantSuiteRun {
         return MetricMeasurement.of(TestQualityMetric.MUTANTS, root, nanos, counts);
     }
 
-    private static final class StderrListener implements MutantRunner.RunListener {
-        @Override
-        public void onStart(String id, String title) {}
-
-        @Override
-        public void onResult(MutantResult row) {
-            System.err.println(row.id() + ": " + row.verdict());
-        }
+    private static void printProgress(MutantResult row) {
+        System.err.println(row.id() + ": " + row.verdict());
     }
 }

@@ -2,11 +2,15 @@ package io.jangada.sim;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /**
  * Runs numbered tasks on several threads. This is the only class of the simulator that starts
@@ -34,6 +38,18 @@ final class ParallelTasks<T> implements AutoCloseable {
             thread.setDaemon(true);
             thread.start();
         }
+    }
+
+    /** Runs all tasks, and returns their results in the order of the tasks. */
+    static <T> List<T> runAll(List<Supplier<T>> tasks, int threads) throws InterruptedException {
+        TreeMap<Long, T> results = new TreeMap<>();
+        LongFunction<Map<Long, T>> numbered = n -> Map.of(n, tasks.get((int) n).get());
+        try (var workers = new ParallelTasks<>(numbered, 0, tasks.size() - 1, threads)) {
+            while (results.size() < tasks.size()) {
+                results.putAll(workers.next());
+            }
+        }
+        return List.copyOf(results.values());
     }
 
     private void work() {

@@ -4,9 +4,14 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 
 import io.jangada.sim.nemesis.ClockFaultRow;
+import io.jangada.sim.nemesis.ClusterPowerCutRow;
+import io.jangada.sim.nemesis.DiskErrorRow;
+import io.jangada.sim.nemesis.DiskRollbackRow;
+import io.jangada.sim.nemesis.DurableMachineRow;
 import io.jangada.sim.nemesis.FlappingLinkRow;
 import io.jangada.sim.nemesis.FullDiskRow;
 import io.jangada.sim.nemesis.LeadershipTransferRow;
+import io.jangada.sim.nemesis.MembershipChurnRow;
 import io.jangada.sim.nemesis.MessageStormRow;
 import io.jangada.sim.nemesis.MidOperationCrashRow;
 import io.jangada.sim.nemesis.OneWayPartitionRow;
@@ -16,11 +21,6 @@ import io.jangada.sim.nemesis.RollingUpgradeRow;
 import io.jangada.sim.nemesis.SessionRetryRow;
 import io.jangada.sim.nemesis.SlowDiskRow;
 import io.jangada.sim.nemesis.SnapshotInterruptionRow;
-import io.jangada.sim.seed.ClusterPowerCutRow;
-import io.jangada.sim.seed.DiskErrorRow;
-import io.jangada.sim.seed.DiskRollbackRow;
-import io.jangada.sim.seed.DurableMachineRow;
-import io.jangada.sim.seed.MembershipChurnRow;
 import io.jangada.sim.storage.CorruptionMatrixRow;
 import io.jangada.sim.storage.FileCorruptionRow;
 import io.jangada.sim.storage.RepairRow;
@@ -102,8 +102,7 @@ record RowResult(
                                     31,
                                     () -> new DurableMachineRow(DurableMachineRow.RUNS_REQUIRED))));
 
-    private static final Gson GSON =
-            new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
+    static final Gson GSON = new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
 
     static String command(int row) {
         return "./jangada scoreboard " + row;

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 
 /**
  * The {@code scoreboard} command: runs every case of simulated scoreboard rows and prints the
@@ -77,20 +78,13 @@ final class ScoreboardCommand implements Callable<Integer> {
         List<Integer> wanted = rows.isEmpty() ? List.copyOf(RowResult.ROWS.keySet()) : rows;
         for (int row : wanted) {
             if (!RowResult.ROWS.containsKey(row)) {
-                String otherCommand =
+                String why =
                         RealProcessRow.of(Integer.toString(row))
-                                .map(RealProcessRow::command)
-                                .orElse("");
-                return Main.fail(
-                        otherCommand.isEmpty()
-                                ? "row "
-                                        + row
-                                        + " is not implemented; the simulated rows are "
-                                        + RowResult.ROWS.keySet()
-                                : "row "
-                                        + row
-                                        + " needs real processes; run it with "
-                                        + otherCommand);
+                                .map(real -> "needs real processes; run it with " + real.command())
+                                .orElse(
+                                        "is not implemented; the simulated rows are "
+                                                + RowResult.ROWS.keySet());
+                return Main.fail("row " + row + " " + why);
             }
         }
         if (threads < 1) {
@@ -106,7 +100,10 @@ final class ScoreboardCommand implements Callable<Integer> {
     private boolean run(ScoreboardRow row) throws IOException, InterruptedException {
         print("row %d: %s".formatted(row.number(), row.title()));
         long started = System.nanoTime();
-        RowTally tally = runParts(row.parts());
+        RowTally tally = new RowTally();
+        List<Supplier<RowTally>> tasks = new ArrayList<>();
+        row.parts().forEach(part -> tasks.add(() -> runPart(part)));
+        ParallelTasks.runAll(tasks, threads).forEach(tally::add);
         double seconds = Math.round((System.nanoTime() - started) / 1e8) / 10.0;
         tally.counts().forEach((what, times) -> print("%,12d  %s".formatted(times, what)));
         tally.violations().stream().limit(VIOLATIONS_SHOWN_MAX).forEach(Main::print);
@@ -141,18 +138,6 @@ final class ScoreboardCommand implements Callable<Integer> {
                             + root.resolve(ScoreboardPage.FILE));
         }
         return tally.violationCount() == 0;
-    }
-
-    private RowTally runParts(List<ScoreboardRow.Part> parts) throws InterruptedException {
-        RowTally all = new RowTally();
-        try (ParallelTasks<RowTally> workers =
-                new ParallelTasks<>(
-                        n -> runPart(parts.get((int) n)), 0, parts.size() - 1, threads)) {
-            for (int i = 0; i < parts.size(); i++) {
-                all.add(workers.next());
-            }
-        }
-        return all;
     }
 
     private static RowTally runPart(ScoreboardRow.Part part) {

@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
-import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
@@ -99,10 +98,7 @@ final class SeedCheckpoint {
      * one.
      */
     void save(long next, long nanos, SeedStatistics sums) throws IOException {
-        Path folder = file.toAbsolutePath().getParent();
-        if (folder != null) {
-            Files.createDirectories(folder);
-        }
+        Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         Saved saved = new Saved(code, options, next, nanos, sums.state());
         Files.writeString(fresh, new Gson().toJson(saved));
@@ -143,9 +139,7 @@ final class SeedCheckpoint {
                 String name = folder.relativize(one).toString().replace(File.separatorChar, '/');
                 if (isProjectClass(name)) {
                     CRC32 crc = new CRC32();
-                    try (var in = new CheckedInputStream(Files.newInputStream(one), crc)) {
-                        in.readAllBytes();
-                    }
+                    crc.update(Files.readAllBytes(one));
                     found.put(name, crc.getValue());
                 }
             }

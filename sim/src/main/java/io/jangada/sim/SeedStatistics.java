@@ -81,12 +81,7 @@ final class SeedStatistics {
     void add(World.Run run, long took) {
         busyNanos += took;
         checks += run.checks();
-        run.coverage()
-                .counts()
-                .forEach((counter, times) -> {
-                    counts.merge(counter, times, Long::sum);
-                    seeds.merge(counter, 1, Integer::sum);
-                });
+        run.coverage().counts().forEach(this::addCount);
         states.addAll(run.coverage().states());
         nanos.add(run.nanos());
         events.add(run.events());
@@ -99,10 +94,22 @@ final class SeedStatistics {
         for (String counter : DatabaseLoad.cases()) {
             long times = run.coverage().of(counter);
             if (times > 0) {
-                counts.merge(counter, times, Long::sum);
-                seeds.merge(counter, 1, Integer::sum);
+                addCount(counter, times);
             }
         }
+    }
+
+    private void addCount(String counter, long times) {
+        counts.merge(counter, times, Long::sum);
+        seeds.merge(counter, 1, Integer::sum);
+    }
+
+    /** Returns the names of the counters with this prefix, without the prefix. */
+    private List<String> names(String prefix) {
+        return counts.keySet().stream()
+                .filter(counter -> counter.startsWith(prefix))
+                .map(counter -> counter.substring(prefix.length()))
+                .toList();
     }
 
     /** Those of the coverage counters that no run reached. */
@@ -129,16 +136,14 @@ final class SeedStatistics {
     /** Describes the faults that took effect in too few of the seeds that injected them. */
     List<String> ineffectiveFaults() {
         List<String> ineffectiveFaults = new ArrayList<>();
-        seeds.forEach((counter, injected) -> {
-            if (counter.startsWith(INJECTED)) {
-                String fault = counter.substring(INJECTED.length());
-                int took = seeds.getOrDefault(EFFECT + fault, 0);
-                if (took < EFFECTIVE_FRACTION_MIN * injected) {
-                    ineffectiveFaults.add(
-                            "%s took effect in %d of %d seeds".formatted(fault, took, injected));
-                }
+        for (String fault : names(INJECTED)) {
+            int injected = seeds.getOrDefault(INJECTED + fault, 0);
+            int took = seeds.getOrDefault(EFFECT + fault, 0);
+            if (took < EFFECTIVE_FRACTION_MIN * injected) {
+                ineffectiveFaults.add(
+                        "%s took effect in %d of %d seeds".formatted(fault, took, injected));
             }
-        });
+        }
         return ineffectiveFaults;
     }
 
@@ -185,7 +190,7 @@ final class SeedStatistics {
     Map<TestQualityMetric, Map<String, Long>> metricCounts() {
         long seconds = Math.max(1, busyNanos / 1_000_000_000L);
         long simulated = sum(nanos) / 1_000_000_000L;
-        long kinds = seeds.keySet().stream().filter(counter -> counter.startsWith(STEP)).count();
+        long kinds = names(STEP).size();
         long marks = CoverageProbeNames.ALL.size();
         return Map.of(
                 TestQualityMetric.PROBES,
@@ -211,19 +216,16 @@ final class SeedStatistics {
         lines.add(
                 "%-24s %12s %12s %12s %12s"
                         .formatted("fault", "injected", "took effect", "overlapped", "in seeds"));
-        counts.forEach((counter, times) -> {
-            if (counter.startsWith(INJECTED)) {
-                String fault = counter.substring(INJECTED.length());
-                lines.add(
-                        "%-24s %,12d %,12d %,12d %,12d"
-                                .formatted(
-                                        fault,
-                                        times,
-                                        counts.getOrDefault(EFFECT + fault, 0L),
-                                        counts.getOrDefault(OVERLAP + fault, 0L),
-                                        seeds.get(counter)));
-            }
-        });
+        for (String fault : names(INJECTED)) {
+            lines.add(
+                    "%-24s %,12d %,12d %,12d %,12d"
+                            .formatted(
+                                    fault,
+                                    counts.get(INJECTED + fault),
+                                    counts.getOrDefault(EFFECT + fault, 0L),
+                                    counts.getOrDefault(OVERLAP + fault, 0L),
+                                    seeds.get(INJECTED + fault)));
+        }
         lines.add("");
     }
 
@@ -233,32 +235,23 @@ final class SeedStatistics {
      */
     private void addTable(List<String> lines, String title, String prefix) {
         lines.add("%-50s %12s %12s".formatted(title, "times", "in seeds"));
-        counts.forEach((counter, times) -> {
-            boolean other = TABLE_PREFIXES.stream().noneMatch(counter::startsWith);
-            if (prefix.isEmpty() ? other : counter.startsWith(prefix)) {
-                String name = counter.substring(prefix.length());
-                lines.add("%-50s %,12d %,12d".formatted(name, times, seeds.get(counter)));
+        for (String name : names(prefix)) {
+            if (!prefix.isEmpty() || TABLE_PREFIXES.stream().noneMatch(name::startsWith)) {
+                lines.add(counterRow(prefix, name));
             }
-        });
+        }
         lines.add("");
     }
 
     private void addTransitionTable(List<String> lines) {
-        List<String> all =
-                seeds.keySet().stream().filter(counter -> counter.startsWith(STEP)).toList();
+        List<String> all = names(STEP);
         lines.add(
                 "%,d kinds of transition (role before, input, role after); the rarest:"
                         .formatted(all.size()));
         all.stream()
-                .sorted(Comparator.comparingLong(step -> counts.getOrDefault(step, 0L)))
+                .sorted(Comparator.comparingLong(step -> counts.getOrDefault(STEP + step, 0L)))
                 .limit(RAREST_SHOWN)
-                .forEach(step ->
-                        lines.add(
-                                "%-50s %,12d %,12d"
-                                        .formatted(
-                                                step.substring(STEP.length()),
-                                                counts.get(step),
-                                                seeds.get(step))));
+                .forEach(step -> lines.add(counterRow(STEP, step)));
         lines.add("");
         lines.add(
                 "%,d distinct abstract cluster states (ignoring ids and sizes)"
@@ -270,5 +263,10 @@ final class SeedStatistics {
         long least = sorted.length == 0 ? 0 : sorted[0];
         long median = sorted.length == 0 ? 0 : sorted[sorted.length / 2];
         return "%-44s %,12d %,12d".formatted(counter, least, median);
+    }
+
+    private String counterRow(String prefix, String name) {
+        String counter = prefix + name;
+        return "%-50s %,12d %,12d".formatted(name, counts.get(counter), seeds.get(counter));
     }
 }

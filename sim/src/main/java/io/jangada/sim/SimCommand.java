@@ -2,6 +2,8 @@ package io.jangada.sim;
 
 import static io.jangada.sim.Main.print;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.google.gson.Gson;
 
 import io.jangada.sim.check.Violation;
@@ -69,12 +71,8 @@ final class SimCommand implements Callable<Integer> {
             description = "Number of seeds to run (default: 100, or up to 2,000 for each mutant).")
     @Nullable Long seeds;
 
-    @Option(
-            names = "--from",
-            paramLabel = "SEED",
-            defaultValue = "1",
-            description = "First seed to run (default: 1).")
-    long from;
+    @Option(names = "--from", paramLabel = "SEED", description = "First seed to run (default: 1).")
+    long from = 1;
 
     @Option(names = "--seed", paramLabel = "SEED", description = "Run only this seed.")
     @Nullable Long seed;
@@ -105,7 +103,6 @@ final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--family",
             paramLabel = "NAME",
-            defaultValue = "mix",
             completionCandidates = FamilyNames.class,
             description =
                     "Family of faults to inject (default: mix, which draws from several families)."
@@ -131,7 +128,6 @@ final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--profile",
             paramLabel = "NAME",
-            defaultValue = "shipped",
             description =
                     "What the members are made of: shipped (the default), as real members are, or"
                             + " legacy, for seeds that were saved up to release 0.5.0.")
@@ -255,7 +251,8 @@ final class SimCommand implements Callable<Integer> {
         }
         if (mutants || !mutantIds.isEmpty()) {
             int each = (int) Math.min(Integer.MAX_VALUE, seeds == null ? MUTANT_SEEDS : seeds);
-            return new MutantSuiteRun(mutantIds, from, each, minutes, threads).run(write);
+            long timeout = minutes == null ? Long.MAX_VALUE : (long) (minutes * 60 * SECOND_NANOS);
+            return new MutantSuiteRun(mutantIds, from, each, timeout, threads).run(write);
         }
         try {
             if (generatorVersion != null) {
@@ -377,16 +374,10 @@ final class SimCommand implements Callable<Integer> {
         }
         SeedStatistics statistics = aggregator.statistics();
         int exit = report(statistics, (double) aggregator.elapsedNanos() / SECOND_NANOS);
-        if (exit == 0 && chosen.workloads().contains(WorkloadKind.DATABASE)) {
-            exit = CoverageChecks.checkDatabaseCoverage(statistics, chosen.family());
-        }
         if (exit == 0) {
             exit =
-                    CoverageChecks.checkDurableCoverage(
-                            statistics, chosen.family(), chosen.workloads().getFirst());
-        }
-        if (exit == 0 && chosen.workloads().contains(WorkloadKind.CONSISTENCY)) {
-            exit = CoverageChecks.checkConsistencyCoverage(statistics, chosen.family());
+                    CoverageChecks.checkCases(
+                            statistics, chosen.family(), chosen.workloads().getLast());
         }
         if (write && exit == 0) {
             Path root = Main.root().toAbsolutePath();
@@ -418,9 +409,7 @@ final class SimCommand implements Callable<Integer> {
             options += " --profile " + profile;
             name = profile + "-" + name;
         }
-        Path root = Main.root();
-        Path file =
-                checkpointFile == null ? root.resolve("target/sim").resolve(name) : checkpointFile;
+        Path file = requireNonNullElse(checkpointFile, outputFile(name));
         return new SeedCheckpoint(
                 file, SeedCheckpoint.codeChecksum(System.getProperty("java.class.path")), options);
     }
@@ -431,11 +420,7 @@ final class SimCommand implements Callable<Integer> {
      * @param run the run of its first workload, which took {@code nanos}
      * @param databaseRun the run of the database workload, if that came second
      */
-    record SeedResult(Scene scene, World.Run run, long nanos, World.@Nullable Run databaseRun) {
-        SeedResult(Scene scene, World.Run run, long nanos) {
-            this(scene, run, nanos, null);
-        }
-    }
+    record SeedResult(Scene scene, World.Run run, long nanos, World.@Nullable Run databaseRun) {}
 
     private SeedResult run(SeedSelection chosen, long number) {
         long started = System.nanoTime();
@@ -444,7 +429,7 @@ final class SimCommand implements Callable<Integer> {
         World.Run first = plans.getFirst().world(scene).run();
         long nanos = System.nanoTime() - started;
         return plans.size() == 1 || first.violation() != null
-                ? new SeedResult(scene, first, nanos)
+                ? new SeedResult(scene, first, nanos, null)
                 : new SeedResult(scene, first, nanos, plans.getLast().world(scene).run());
     }
 
@@ -485,10 +470,11 @@ final class SimCommand implements Callable<Integer> {
     }
 
     private Path failureFile(String name) {
-        Path root = Main.root();
-        return failureFile == null
-                ? root.resolve("target/sim/failure-" + name + ".json")
-                : failureFile;
+        return requireNonNullElse(failureFile, outputFile("failure-" + name + ".json"));
+    }
+
+    private static Path outputFile(String name) {
+        return Main.root().resolve("target/sim").resolve(name);
     }
 
     private static void save(FailureTrace steps, Path target) {

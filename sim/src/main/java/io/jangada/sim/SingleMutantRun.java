@@ -5,14 +5,16 @@ import io.jangada.sim.mutants.Mutant;
 import io.jangada.sim.mutants.MutantCatalogue;
 import io.jangada.sim.mutants.MutantCompiler;
 import io.jangada.sim.mutants.MutantEngine;
+import io.jangada.sim.mutants.MutantRunner;
 import io.jangada.sim.seed.SeedSelection;
 
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** Runs one simulator seed against one mutant and prints the full failure report. */
 final class SingleMutantRun {
@@ -41,21 +43,11 @@ final class SingleMutantRun {
     }
 
     private static int run(ClassLoader loader, String... arguments) {
-        Thread thread = Thread.currentThread();
-        ClassLoader before = thread.getContextClassLoader();
-        thread.setContextClassLoader(loader);
         try {
-            return (int)
-                    loader.loadClass(Main.class.getName())
-                            .getMethod("run", String[].class)
-                            .invoke(null, (Object) arguments);
-        } catch (InvocationTargetException
-                | ClassNotFoundException
-                | NoSuchMethodException
-                | IllegalAccessException wrong) {
+            Method run = loader.loadClass(Main.class.getName()).getMethod("run", String[].class);
+            return (int) Objects.requireNonNull(MutantRunner.call(run, (Object) arguments));
+        } catch (ReflectiveOperationException wrong) {
             throw new IllegalStateException("cannot run the simulator on the mutated code", wrong);
-        } finally {
-            thread.setContextClassLoader(before);
         }
     }
 }

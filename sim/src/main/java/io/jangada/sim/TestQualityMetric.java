@@ -9,26 +9,18 @@ import java.util.Map;
  * measures it.
  */
 enum TestQualityMetric {
-    MUTANTS(
-            "mutants",
-            "Mutants killed in the last recorded run",
-            "./jangada sim --mutants --write"),
-    PROBES("marks", "Coverage probes reached", "./jangada sim --seeds 1000 --write"),
-    STATES("states", "Distinct abstract cluster states seen", "./jangada sim --seeds 1000 --write"),
-    SPEED(
-            "speed",
-            "Simulated seconds per second on one core",
-            "./jangada sim --seeds 1000 --write"),
-    SEEDS("seeds", "Seeds run without a failure", "./jangada sim --seeds 1000 --write");
+    MUTANTS("mutants", "Mutants killed in the last recorded run"),
+    PROBES("marks", "Coverage probes reached"),
+    STATES("states", "Distinct abstract cluster states seen"),
+    SPEED("speed", "Simulated seconds per second on one core"),
+    SEEDS("seeds", "Seeds run without a failure");
 
     private final String fileName;
     private final String label;
-    private final String command;
 
-    TestQualityMetric(String fileName, String label, String command) {
+    TestQualityMetric(String fileName, String label) {
         this.fileName = fileName;
         this.label = label;
-        this.command = command;
     }
 
     /** Returns the name of the metric's JSON file, without the extension. */
@@ -43,7 +35,7 @@ enum TestQualityMetric {
 
     /** Returns the command that measures and publishes the metric. */
     String command() {
-        return command;
+        return "./jangada sim " + (this == MUTANTS ? "--mutants" : "--seeds 1000") + " --write";
     }
 
     /** Formats the value that follows the colon on the page. */

@@ -60,12 +60,10 @@ final class WorkloadOptionTest {
         for (int seed = 0; seed < 200; seed++) {
             sums.add(run, 1);
         }
-        assertThat(CoverageChecks.checkDurableCoverage(sums, Family.MIX, WorkloadKind.DURABLE))
-                .isOne();
+        assertThat(CoverageChecks.checkCases(sums, Family.MIX, WorkloadKind.DURABLE)).isOne();
         WorkloadKind.DURABLE.durableCases().forEach(each -> coverage.count(each.label()));
         sums.add(run, 1);
-        assertThat(CoverageChecks.checkDurableCoverage(sums, Family.MIX, WorkloadKind.DURABLE))
-                .isZero();
+        assertThat(CoverageChecks.checkCases(sums, Family.MIX, WorkloadKind.DURABLE)).isZero();
     }
 
     @Test
@@ -76,9 +74,9 @@ final class WorkloadOptionTest {
         for (int seed = 0; seed < 1000; seed++) {
             sums.add(run, 1);
         }
-        assertThat(CoverageChecks.checkDatabaseCoverage(sums, Family.MIX)).isOne();
+        assertThat(CoverageChecks.checkCases(sums, Family.MIX, WorkloadKind.DATABASE)).isOne();
         DatabaseLoad.cases().forEach(coverage::count);
         sums.addDatabaseCases(run);
-        assertThat(CoverageChecks.checkDatabaseCoverage(sums, Family.MIX)).isZero();
+        assertThat(CoverageChecks.checkCases(sums, Family.MIX, WorkloadKind.DATABASE)).isZero();
     }
 }

@@ -29,7 +29,7 @@ import java.util.TreeMap;
  * transactions on a few shared keys, one at a time, and retries as the product's client does. The
  * recorded history is checked for linearizability at the end. One object serves one run.
  */
-public final class KeyValueLoad extends ClientLoad implements StoreWorkload<Result> {
+public class KeyValueLoad extends ClientLoad implements StoreWorkload<Result> {
     /**
      * The size of a workload.
      *

@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
-import java.net.MalformedURLException;
-import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -154,18 +152,14 @@ public final class MutantCompiler implements AutoCloseable {
     public URLClassLoader loader(@Nullable Path first) throws IOException {
         List<URL> urls = new ArrayList<>();
         if (first != null) {
-            urls.add(toUrl(first.toUri()));
+            urls.add(first.toUri().toURL());
         }
         for (String entry : classPath.split(File.pathSeparator, -1)) {
             if (!entry.isEmpty()) {
-                urls.add(toUrl(Path.of(entry).toAbsolutePath().toUri()));
+                urls.add(Path.of(entry).toAbsolutePath().toUri().toURL());
             }
         }
         return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
-    }
-
-    private static URL toUrl(URI uri) throws MalformedURLException {
-        return uri.toURL();
     }
 
     @Override

@@ -5,14 +5,13 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.net.URLClassLoader;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -33,7 +32,7 @@ public final class MutantRunner {
     private final MutantCompiler compiler;
     private final SearchLimits limits;
     private final LongSupplier nanoTime;
-    private final RunListener listener;
+    private final Consumer<MutantResult> onResult;
 
     /**
      * The limits of the search for a seed that kills a mutant.
@@ -58,6 +57,17 @@ public final class MutantRunner {
         }
     }
 
+    /** The run of the unmutated code for all mutants with the engine and argument of this one. */
+    private static final class Control {
+        final Mutant mutant;
+        final TreeSet<Long> knownSeeds = new TreeSet<>();
+        int seeds;
+
+        Control(Mutant mutant) {
+            this.mutant = mutant;
+        }
+    }
+
     /** Runs independent tasks, sequentially or in parallel. */
     @FunctionalInterface
     public interface TaskRunner {
@@ -65,29 +75,21 @@ public final class MutantRunner {
         List<MutantResult> runAll(List<Supplier<MutantResult>> work) throws InterruptedException;
     }
 
-    /** Is notified when each run starts and ends, on the thread that performs it. */
-    public interface RunListener {
-        /** Called before a mutant, or the {@link MutantResult#UNMUTATED} code, is built and run. */
-        void onStart(String id, String title);
-
-        /** Called with the result of a run. */
-        void onResult(MutantResult row);
-    }
-
     /**
      * Creates a runner.
      *
      * @param nanoTime a clock like {@link System#nanoTime}
+     * @param onResult receives the result of each run, on the thread that performed it
      */
     public MutantRunner(
             MutantCompiler compiler,
             SearchLimits limits,
             LongSupplier nanoTime,
-            RunListener listener) {
+            Consumer<MutantResult> onResult) {
         this.compiler = compiler;
         this.limits = limits;
         this.nanoTime = nanoTime;
-        this.listener = listener;
+        this.onResult = onResult;
     }
 
     /**
@@ -96,65 +98,37 @@ public final class MutantRunner {
      */
     public List<MutantResult> run(List<Mutant> mutants, TaskRunner taskRunner)
             throws InterruptedException {
-        List<MutantResult> rows =
-                new ArrayList<>(taskRunner.runAll(toTasks(mutants, this::runMutant)));
-        TreeMap<String, Mutant> runs = new TreeMap<>();
-        TreeMap<String, Integer> seeds = new TreeMap<>();
-        TreeMap<String, TreeSet<Long>> known = new TreeMap<>();
+        List<Supplier<MutantResult>> tasks = new ArrayList<>();
+        mutants.forEach(mutant -> tasks.add(() -> runMutant(mutant)));
+        List<MutantResult> rows = new ArrayList<>(taskRunner.runAll(tasks));
+        TreeMap<String, Control> controls = new TreeMap<>();
         for (int i = 0; i < rows.size(); i++) {
             Mutant mutant = mutants.get(i);
             long taken = rows.get(i).verdict().seeds();
             String what = (mutant.engine().keyword() + " " + mutant.argument()).strip();
             if (taken > 0) {
-                runs.putIfAbsent(what, mutant);
-                seeds.merge(
-                        what, diedOfKnownSeed(mutant, rows.get(i)) ? 0 : (int) taken, Math::max);
-                known.computeIfAbsent(what, ignored -> new TreeSet<>()).addAll(knownSeeds(mutant));
+                Control control = controls.computeIfAbsent(what, key -> new Control(mutant));
+                control.knownSeeds.addAll(knownSeeds(mutant));
+                if (!diedOfKnownSeed(mutant, rows.get(i))) {
+                    control.seeds = Math.max(control.seeds, (int) taken);
+                }
             }
         }
         // Share one class loader, so that the JIT compiles the unmutated code only once.
         try (URLClassLoader loader = compiler.loader(null)) {
-            rows.addAll(
-                    taskRunner.runAll(
-                            toTasks(
-                                    List.copyOf(runs.keySet()),
-                                    what ->
-                                            runUnmutated(
-                                                    loader,
-                                                    what,
-                                                    Objects.requireNonNull(runs.get(what)),
-                                                    known.getOrDefault(what, new TreeSet<>()),
-                                                    seeds.getOrDefault(what, limits.seeds)))));
+            List<Supplier<MutantResult>> runs = new ArrayList<>();
+            controls.forEach((what, each) -> runs.add(() -> runUnmutated(loader, what, each)));
+            rows.addAll(taskRunner.runAll(runs));
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
         return rows;
     }
 
-    private interface Task<T> {
-        MutantResult row(T what) throws IOException;
-    }
-
-    private static <T> List<Supplier<MutantResult>> toTasks(List<T> all, Task<T> toTasks) {
-        List<Supplier<MutantResult>> pieces = new ArrayList<>();
-        for (T each : all) {
-            pieces.add(() -> {
-                try {
-                    return toTasks.row(each);
-                } catch (IOException failure) {
-                    throw new UncheckedIOException(failure);
-                }
-            });
-        }
-        return pieces;
-    }
-
     private boolean diedOfKnownSeed(Mutant mutant, MutantResult row) {
         return !knownSeeds(mutant).isEmpty()
-                && row.verdict()
-                        instanceof
-                        MutantVerdict.Killed(var invariant, var output, var seeds, var nanos)
-                && output.startsWith(invariant + " seed " + mutant.seed() + ":");
+                && row.verdict() instanceof MutantVerdict.Killed killed
+                && killed.message().startsWith(killed.invariant() + " seed " + mutant.seed() + ":");
     }
 
     private List<Long> knownSeeds(Mutant mutant) {
@@ -162,14 +136,13 @@ public final class MutantRunner {
     }
 
     /** Runs the unmutated code on the known seeds and the seed range, each seed only once. */
-    private MutantResult runUnmutated(
-            ClassLoader loader, String what, Mutant mutant, Set<Long> known, int seeds) {
-        listener.onStart(MutantResult.UNMUTATED, what);
+    private MutantResult runUnmutated(ClassLoader loader, String what, Control control) {
+        int seeds = control.seeds;
         List<Long> others =
-                known.stream()
+                control.knownSeeds.stream()
                         .filter(seed -> seed < limits.firstSeed || seed >= limits.firstSeed + seeds)
                         .toList();
-        MutantVerdict verdict = runEngine(loader, mutant, others, seeds);
+        MutantVerdict verdict = runEngine(loader, control.mutant, others, seeds);
         if (verdict instanceof MutantVerdict.Survived(long tried, long nanos)) {
             verdict = new MutantVerdict.Survived(others.size() + tried, nanos);
         }
@@ -177,26 +150,24 @@ public final class MutantRunner {
     }
 
     private MutantResult report(MutantResult row) {
-        listener.onResult(row);
+        onResult.accept(row);
         return row;
     }
 
-    private MutantResult runMutant(Mutant mutant) throws IOException {
-        listener.onStart(mutant.id(), mutant.title());
+    private MutantResult runMutant(Mutant mutant) {
         MutantVerdict verdict = verdict(mutant);
         String expected = String.join(", ", mutant.killers());
         return report(new MutantResult(mutant.id(), mutant.title(), expected, verdict));
     }
 
-    private MutantVerdict verdict(Mutant mutant) throws IOException {
+    private MutantVerdict verdict(Mutant mutant) {
         if (mutant.skipReason() != null) {
             return new MutantVerdict.Skipped(mutant.skipReason());
         }
-        try {
-            Path classes = compiler.compile(mutant);
-            try (URLClassLoader loader = compiler.loader(classes)) {
-                return runEngine(loader, mutant, knownSeeds(mutant), limits.seeds);
-            }
+        try (URLClassLoader loader = compiler.loader(compiler.compile(mutant))) {
+            return runEngine(loader, mutant, knownSeeds(mutant), limits.seeds);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         } catch (InvalidMutantException invalid) {
             return new MutantVerdict.Broken(String.valueOf(invalid.getMessage()));
         }
@@ -208,16 +179,18 @@ public final class MutantRunner {
         try {
             Class<?> entry = loader.loadClass(mutant.engine().entryClassName());
             if (mutant.engine() != MutantEngine.SIM) {
-                String output = call(entry, new Class<?>[] {String.class}, mutant.argument());
+                String output =
+                        (String) call(entry.getMethod("run", String.class), mutant.argument());
                 return verdict(output, limits.firstSeed, 1, nanoTime.getAsLong() - started);
             }
+            Method run = entry.getMethod("run", String.class, long.class, int.class);
             for (long seed : known) {
-                String output = runSeeds(entry, mutant, seed, 1);
+                String output = (String) call(run, mutant.argument(), seed, 1);
                 if (output != null) {
                     return verdict(output, seed, 1, nanoTime.getAsLong() - started);
                 }
             }
-            return runInBatches(entry, mutant, seeds, started);
+            return runInBatches(run, mutant, seeds, started);
         } catch (ClassNotFoundException | NoSuchMethodException missing) {
             return new MutantVerdict.Skipped(
                     "the engine's class or method is missing: " + mutant.engine().entryClassName());
@@ -231,14 +204,14 @@ public final class MutantRunner {
     }
 
     /** Runs batches of 1, 2, 4 and more seeds, and checks the time limit between them. */
-    private MutantVerdict runInBatches(Class<?> entry, Mutant mutant, int seeds, long started)
-            throws NoSuchMethodException, InvocationTargetException, IllegalAccessException {
+    private MutantVerdict runInBatches(Method run, Mutant mutant, int seeds, long started)
+            throws InvocationTargetException, IllegalAccessException {
         long seed = limits.firstSeed;
         long end = seed + seeds;
         int chunk = 1;
         while (seed < end && nanoTime.getAsLong() - started < limits.timeoutNanos) {
             int count = (int) Math.min(chunk, end - seed);
-            String output = runSeeds(entry, mutant, seed, count);
+            String output = (String) call(run, mutant.argument(), seed, count);
             seed += count;
             if (output != null) {
                 long nanos = nanoTime.getAsLong() - started;
@@ -249,23 +222,17 @@ public final class MutantRunner {
         return new MutantVerdict.Survived(seed - limits.firstSeed, nanoTime.getAsLong() - started);
     }
 
-    private @Nullable String runSeeds(Class<?> entry, Mutant mutant, long seed, int count)
-            throws NoSuchMethodException, InvocationTargetException, IllegalAccessException {
-        Class<?>[] types = {String.class, long.class, int.class};
-        return call(entry, types, mutant.argument(), seed, count);
-    }
-
     /**
      * Calls the engine with its own class loader as the context class loader, so that lookups
      * through the thread stay inside it.
      */
-    private static @Nullable String call(Class<?> entry, Class<?>[] types, Object... arguments)
-            throws NoSuchMethodException, InvocationTargetException, IllegalAccessException {
+    public static @Nullable Object call(Method entry, Object... arguments)
+            throws InvocationTargetException, IllegalAccessException {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
-        thread.setContextClassLoader(entry.getClassLoader());
+        thread.setContextClassLoader(entry.getDeclaringClass().getClassLoader());
         try {
-            return (String) entry.getMethod("run", types).invoke(null, arguments);
+            return entry.invoke(null, arguments);
         } finally {
             thread.setContextClassLoader(before);
         }

@@ -36,33 +36,22 @@ public final class MutantTable {
     private static List<String> cells(MutantResult row) {
         String title = row.title();
         String brief = title.length() > TITLE_MAX ? title.substring(0, TITLE_MAX - 1) + "…" : title;
+        List<String> cells = new ArrayList<>(List.of(row.id(), brief, row.expected()));
+        cells.addAll(verdictCells(row));
+        return cells;
+    }
+
+    private static List<String> verdictCells(MutantResult row) {
+        boolean unmutated = row.id().equals(MutantResult.UNMUTATED);
+        String mark = unmutated ? " FALSE ALARM" : row.hasUnexpectedKiller() ? " unexpected" : "";
+        String seeds = String.valueOf(row.verdict().seeds());
         return switch (row.verdict()) {
-            case MutantVerdict.Killed killed -> {
-                boolean alarm = row.id().equals(MutantResult.UNMUTATED);
-                String mark =
-                        alarm ? " FALSE ALARM" : row.hasUnexpectedKiller() ? " unexpected" : "";
-                yield List.of(
-                        row.id(),
-                        brief,
-                        row.expected(),
-                        killed.invariant() + mark,
-                        String.valueOf(killed.seeds()),
-                        seconds(killed.nanos()));
-            }
-            case MutantVerdict.Survived survived -> {
-                String found = row.id().equals(MutantResult.UNMUTATED) ? "nothing" : "SURVIVED";
-                yield List.of(
-                        row.id(),
-                        brief,
-                        row.expected(),
-                        found,
-                        String.valueOf(survived.seeds()),
-                        seconds(survived.nanos()));
-            }
-            case MutantVerdict.Skipped ignored ->
-                    List.of(row.id(), brief, row.expected(), "skipped", "", "");
-            case MutantVerdict.Broken ignored ->
-                    List.of(row.id(), brief, row.expected(), "BROKEN", "", "");
+            case MutantVerdict.Killed killed ->
+                    List.of(killed.invariant() + mark, seeds, seconds(killed.nanos()));
+            case MutantVerdict.Survived survived ->
+                    List.of(unmutated ? "nothing" : "SURVIVED", seeds, seconds(survived.nanos()));
+            case MutantVerdict.Skipped ignored -> List.of("skipped", "", "");
+            case MutantVerdict.Broken ignored -> List.of("BROKEN", "", "");
         };
     }
 

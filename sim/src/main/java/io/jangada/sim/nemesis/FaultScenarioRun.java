@@ -5,7 +5,6 @@ import io.jangada.node.storage.Limits;
 import io.jangada.raft.Settings;
 import io.jangada.sim.history.ClientOperation;
 import io.jangada.sim.load.KeyValueLoad;
-import io.jangada.sim.seed.Scene;
 import io.jangada.sim.storage.RowTally;
 import io.jangada.sim.world.Features;
 import io.jangada.sim.world.Setup;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * One simulated run of a scripted fault scenario, with queries over its history. All times are
@@ -26,6 +26,8 @@ import java.util.function.Predicate;
 record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<ClientOperation> operations) {
     static final long MS = 1_000_000;
     static final long SECOND = 1_000 * MS;
+
+    static final String WRITES = "writes acknowledged";
 
     /** The default timeouts of etcd. */
     static final Settings CORE = Settings.of(100, 1_000);
@@ -78,13 +80,17 @@ record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<ClientOperat
 
     static FaultScenarioRun of(
             long seed, Setup setup, KeyValueLoad.Size load, List<Trouble> faults) {
-        return of(new Scene(seed, setup, load, faults), features -> {});
+        return of(seed, setup, faults, new KeyValueLoad(load), features -> {});
     }
 
-    static FaultScenarioRun of(Scene scene, Consumer<Features<?>> configure) {
-        KeyValueLoad clients = new KeyValueLoad(scene.load());
+    static FaultScenarioRun of(
+            long seed,
+            Setup setup,
+            List<Trouble> faults,
+            KeyValueLoad clients,
+            Consumer<Features<?>> configure) {
         LeaderTimeline leaders = new LeaderTimeline();
-        World<?> world = scene.world(clients).withWitness(leaders);
+        World<?> world = new World<>(seed, setup, faults, clients).withWitness(leaders);
         configure.accept(Features.of(world));
         World.Run run = world.run();
         return new FaultScenarioRun(run, leaders, clients.operations());
@@ -99,8 +105,17 @@ record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<ClientOperat
             tally.recordViolation("%s, seed %d: %s".formatted(name, run.seed(), run.violation()));
             return false;
         }
-        tally.count("writes acknowledged", run.acknowledged());
+        tally.count(WRITES, run.acknowledged());
         return true;
+    }
+
+    /** Adds a run's writes, these coverage counters and any violation to {@code tally}. */
+    static void record(RowTally tally, String name, World.Run run, Stream<String> counters) {
+        tally.count(WRITES, run.acknowledged());
+        counters.forEach(counter -> tally.count(counter, run.coverage().of(counter)));
+        if (run.violation() != null) {
+            tally.recordViolation(name + ": " + run.violation());
+        }
     }
 
     /** Returns the times at which writes were acknowledged in the interval, in order. */
@@ -162,16 +177,14 @@ record FaultScenarioRun(World.Run run, LeaderTimeline leaders, List<ClientOperat
 
     /** Returns the latencies of the operations that began in the interval, in ascending order. */
     List<Long> latencies(long from, long until) {
-        List<Long> latencies = new ArrayList<>();
-        for (ClientOperation operation : operations) {
-            if (operation.invoked() >= from && operation.invoked() < until) {
-                long returned = operation.returned();
-                latencies.add(
-                        returned == Long.MAX_VALUE ? returned : returned - operation.invoked());
-            }
-        }
-        latencies.sort(null);
-        return latencies;
+        return operations.stream()
+                .filter(each -> each.invoked() >= from && each.invoked() < until)
+                .map(each ->
+                        each.returned() == Long.MAX_VALUE
+                                ? Long.MAX_VALUE
+                                : each.returned() - each.invoked())
+                .sorted()
+                .toList();
     }
 
     /**

@@ -11,6 +11,7 @@ import io.jangada.sim.world.Witness;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -106,13 +107,10 @@ final class LeaderTimeline implements Witness {
 
     /** Returns the tenure with the highest term at {@code moment}, or null. */
     @Nullable Tenure at(long moment) {
-        Tenure found = null;
-        for (Tenure tenure : all()) {
-            if (tenure.contains(moment) && (found == null || tenure.term > found.term)) {
-                found = tenure;
-            }
-        }
-        return found;
+        return all().stream()
+                .filter(tenure -> tenure.contains(moment))
+                .max(Comparator.comparingLong(Tenure::term))
+                .orElse(null);
     }
 
     /**
@@ -120,12 +118,10 @@ final class LeaderTimeline implements Witness {
      * moment}, or null.
      */
     @Nullable Tenure after(Tenure tenure, long moment) {
-        for (Tenure next : all()) {
-            if (next.from >= moment && next.term > tenure.term) {
-                return next;
-            }
-        }
-        return null;
+        return all().stream()
+                .filter(next -> next.from >= moment && next.term > tenure.term)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the highest term that any member had seen by {@code moment}. */

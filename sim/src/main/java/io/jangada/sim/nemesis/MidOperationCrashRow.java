@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Scoreboard row 13: crashes members at a disk operation in the middle of recovery, a snapshot,
@@ -137,12 +138,9 @@ public final class MidOperationCrashRow extends SeededRow {
 
     @Override
     protected boolean meetsCriterion(RowTally tally) {
-        for (Activity activity : Activity.values()) {
-            if (tally.of(activity.counted()) < CRASHES_REQUIRED) {
-                return false;
-            }
-        }
-        return tally.of(CrashInside.REPEATED) >= CRASHES_REQUIRED
+        return Stream.of(Activity.values())
+                        .allMatch(each -> tally.of(each.counted()) >= CRASHES_REQUIRED)
+                && tally.of(CrashInside.REPEATED) >= CRASHES_REQUIRED
                 && tally.of("healed") == tally.of("runs");
     }
 

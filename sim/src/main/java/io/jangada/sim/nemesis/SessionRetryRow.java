@@ -27,8 +27,6 @@ import java.util.stream.Stream;
  * Scoreboard row 24: clients retry their requests at random members, under the faults of several
  * families. Two further runs fill the session table and its cache while members crash. A retry
  * counts only if it went through the log and was answered.
- *
- * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
 public final class SessionRetryRow extends ScoreboardRow {
     private static final long RETRIES_REQUIRED = 1_000_000;
@@ -45,7 +43,6 @@ public final class SessionRetryRow extends ScoreboardRow {
                     Family.SUCCESSION);
 
     private static final String RUNS = "runs";
-    private static final String WRITES = "writes acknowledged";
     private static final String LEADERS = "leaders";
     private static final String UPGRADES = "cluster version raised";
 
@@ -97,15 +94,10 @@ public final class SessionRetryRow extends ScoreboardRow {
 
     private static void record(String name, World.Run run, RowTally tally) {
         tally.count(RUNS);
-        tally.count(WRITES, run.acknowledged());
         tally.count(LEADERS, run.leaders());
         tally.count(UPGRADES, run.coverage().of(UPGRADES));
-        for (SessionCase each : SessionCase.values()) {
-            tally.count(each.label(), run.coverage().of(each.label()));
-        }
-        if (run.violation() != null) {
-            tally.recordViolation(name + ": " + run.violation());
-        }
+        FaultScenarioRun.record(
+                tally, name, run, Stream.of(SessionCase.values()).map(SessionCase::label));
     }
 
     @Override

@@ -5,7 +5,6 @@ import static io.jangada.sim.nemesis.FaultScenarioRun.SECOND;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.storage.Limits;
 import io.jangada.sim.load.KeyValueLoad;
-import io.jangada.sim.seed.Scene;
 import io.jangada.sim.storage.RowTally;
 import io.jangada.sim.storage.ScoreboardRow;
 import io.jangada.sim.world.Coverage;
@@ -75,8 +74,13 @@ public final class SnapshotInterruptionRow extends ScoreboardRow {
         Setup base = FaultScenarioRun.setup(3, 10 * SECOND);
         Setup setup = Setups.withStorage(base, LIMITS, SNAPSHOTS);
         // The row compares the snapshot files of both members, and an engine's leader has none.
-        Scene scene = new Scene(seed, setup, LOAD, List.of(interrupt));
-        FaultScenarioRun result = FaultScenarioRun.of(scene, Features::keepOnHeap);
+        FaultScenarioRun result =
+                FaultScenarioRun.of(
+                        seed,
+                        setup,
+                        List.of(interrupt),
+                        new KeyValueLoad(LOAD),
+                        Features::keepOnHeap);
         String name = label(how) + " after " + chunks + " chunks";
         if (!result.checkSafety(tally, name)) {
             return;

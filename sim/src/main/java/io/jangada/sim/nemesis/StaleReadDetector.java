@@ -3,19 +3,13 @@ package io.jangada.sim.nemesis;
 import static io.jangada.sim.nemesis.FaultScenarioRun.MS;
 
 import io.jangada.kv.Result;
-import io.jangada.node.StateMachine;
 import io.jangada.sim.history.ClientOperation;
 import io.jangada.sim.history.Response;
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.world.Cluster;
 import io.jangada.sim.world.Features;
-import io.jangada.sim.world.MachineStorage;
 import io.jangada.sim.world.Setup;
-import io.jangada.sim.world.StoreWorkload;
 import io.jangada.sim.world.Trouble;
-import io.jangada.sim.world.World;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -27,12 +21,10 @@ import java.util.TreeMap;
  * for each response without a timeout. The normal clients fail over quickly, so they never see the
  * response of a member that was paused.
  */
-final class StaleReadDetector implements StoreWorkload<Result> {
+final class StaleReadDetector extends KeyValueLoad {
     private static final long INTERVAL_NANOS = 20 * MS;
 
-    private final KeyValueLoad load = new KeyValueLoad(FaultScenarioRun.BUSY);
     private final List<ObservedRead> reads = new ArrayList<>();
-    private boolean stopped;
 
     /**
      * A completed read: when it was invoked, at which member, when it was served, and the revision
@@ -40,17 +32,18 @@ final class StaleReadDetector implements StoreWorkload<Result> {
      */
     record ObservedRead(long invoked, int member, long served, long revision) {}
 
+    StaleReadDetector() {
+        super(FaultScenarioRun.BUSY);
+    }
+
     /** Runs a scenario in which every other read asks for a lease, if the clocks allow that. */
     FaultScenarioRun run(long seed, Setup setup, List<Trouble> faults) {
-        World<Result> world = new World<>(seed, setup, faults, this);
-        Features.of(world).alwaysUseLeases();
-        LeaderTimeline leaders = new LeaderTimeline();
-        return new FaultScenarioRun(world.withWitness(leaders).run(), leaders, load.operations());
+        return FaultScenarioRun.of(seed, setup, faults, this, Features::alwaysUseLeases);
     }
 
     @Override
     public void start(Cluster<Result> cluster) {
-        load.start(cluster);
+        super.start(cluster);
         for (int member = 0; member < cluster.members(); member++) {
             readRepeatedly(cluster, member);
         }
@@ -68,7 +61,7 @@ final class StaleReadDetector implements StoreWorkload<Result> {
         cluster.after(
                 INTERVAL_NANOS,
                 () -> {
-                    if (!stopped) {
+                    if (!isStopped()) {
                         readRepeatedly(cluster, member);
                     }
                 });
@@ -106,51 +99,5 @@ final class StaleReadDetector implements StoreWorkload<Result> {
             }
         }
         return stale;
-    }
-
-    @Override
-    public StateMachine<Result> machine() {
-        return load.machine();
-    }
-
-    @Override
-    public MachineStorage<Result> onEngine(MachineStorage.Host host) {
-        return load.onEngine(host);
-    }
-
-    @Override
-    public void enableSessions() {
-        load.enableSessions();
-    }
-
-    @Override
-    public long digest(Result result) {
-        return load.digest(result);
-    }
-
-    @Override
-    public void stop() {
-        stopped = true;
-        load.stop();
-    }
-
-    @Override
-    public boolean isIdle() {
-        return load.isIdle();
-    }
-
-    @Override
-    public long acknowledged() {
-        return load.acknowledged();
-    }
-
-    @Override
-    public @Nullable String check() {
-        return load.check();
-    }
-
-    @Override
-    public boolean isUndecided() {
-        return load.isUndecided();
     }
 }

@@ -55,7 +55,7 @@ public final class FailureTraceRecorder implements Witness {
         // The minimiser accepts a script if either way of selecting messages fails.
         boolean byPosition = !script.run().violates(violation.invariant());
         FailureTraceRecorder recorder = new FailureTraceRecorder();
-        Violation found = script.run(byPosition, recorder).violation();
+        Violation found = new ScriptedCluster(script, byPosition, recorder).run().violation();
         return recorder.finish(title, true, script.settings(), found == null ? violation : found);
     }
 
@@ -63,7 +63,7 @@ public final class FailureTraceRecorder implements Witness {
     public static FailureTrace ofWorld(
             String title, World<?> world, Settings settings, Violation violation) {
         FailureTraceRecorder recorder = new FailureTraceRecorder();
-        var unused = world.withWitness(recorder).run();
+        world.withWitness(recorder).run();
         return recorder.finish(title, false, settings, violation);
     }
 

@@ -62,7 +62,7 @@ public final class ScriptMinimizer {
         }
         ScriptRun run = script.run();
         if (!run.violates(invariant)) {
-            run = script.run(true);
+            run = new ScriptedCluster(script, /* byPosition= */ true, null).run();
         }
         if (!run.violates(invariant)) {
             return false;
@@ -100,9 +100,8 @@ public final class ScriptMinimizer {
     private void removeSteps() {
         StepScript script = minimal.executedScript();
         tryCandidate(script);
-        var unused =
-                DeltaDebugger.minimize(
-                        script.steps(), steps -> tryCandidate(minimal.script().withSteps(steps)));
+        DeltaDebugger.minimize(
+                script.steps(), steps -> tryCandidate(minimal.script().withSteps(steps)));
     }
 
     /**

@@ -46,7 +46,6 @@ public final class ScriptRecorder implements Witness {
     private final TickTranslator ticks;
     private final TreeMap<ServerId, RecordedServer> members = new TreeMap<>();
     private final Map<MessageKey, String> sent = new HashMap<>();
-    private final List<ScriptStep> steps = new ArrayList<>();
     private final List<ExecutedStep> executedSteps = new ArrayList<>();
     private String now = "";
     private @Nullable String unreproducible;
@@ -72,7 +71,8 @@ public final class ScriptRecorder implements Witness {
 
     /** Returns the steps recorded so far as a script, with any unfinished steps last. */
     public StepScript script() {
-        List<ScriptStep> all = new ArrayList<>(steps);
+        List<ScriptStep> all = new ArrayList<>();
+        executedSteps.forEach(each -> all.add(each.step()));
         for (RecordedServer each : members.values()) {
             if (each.pending != null) {
                 all.add(each.pending);
@@ -193,7 +193,6 @@ public final class ScriptRecorder implements Witness {
 
     private void recordStep(
             ScriptStep step, String when, List<Output> outputs, @Nullable Standing role) {
-        steps.add(step);
         executedSteps.add(new ExecutedStep(now, step, when, null, outputs, role, null));
     }
 
@@ -205,14 +204,7 @@ public final class ScriptRecorder implements Witness {
             case Output.Send(var to, var message) ->
                     sent.put(new MessageKey(id, to, PeerCodec.withLeaderRound(message)), now);
             case Output.Restore ignored -> markUnreproducible(id + " restores a snapshot");
-            case Output.Commit ignored -> {}
-            case Output.FetchSnapshot ignored -> {}
-            case Output.ReadReady ignored -> {}
-            case Output.Refuse ignored -> {}
-            case Output.Reconfigured ignored -> {}
-            case Output.ChangeEnded ignored -> {}
-            case Output.Changed ignored -> {}
-            case Output.TransferEnded ignored -> {}
+            default -> {}
         }
     }
 

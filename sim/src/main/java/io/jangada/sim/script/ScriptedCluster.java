@@ -7,18 +7,15 @@ import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 import io.jangada.raft.ServerId;
-import io.jangada.raft.Settings;
 import io.jangada.raft.Standing;
 import io.jangada.sim.check.InvariantOracle;
-import io.jangada.sim.check.Violation;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Executes script steps on real Raft cores with fault-free disks. Only messages that a core sent
@@ -30,37 +27,30 @@ final class ScriptedCluster {
     private final TreeMap<ServerId, TreeMap<ServerId, MessageChannel>> channels = new TreeMap<>();
     private final List<SentMessage> sentMessages = new ArrayList<>();
     private final InvariantOracle oracle;
-    private final boolean instantDisk;
+    private final StepScript script;
     private final boolean byPosition;
     private int stepCount;
     private long commands;
 
+    /** The outputs of the script step that is being executed. */
+    private List<Output> outputs = new ArrayList<>();
+
     /**
-     * Creates a cluster of {@code count} empty servers.
+     * Creates the script's servers, which are empty.
      *
-     * @param instantDisk whether every write is durable as soon as it is issued
      * @param byPosition whether a delivery selects its message by the number of later ones, rather
      *     than by content
      * @param trace receives every step of every core, unless it is null
      */
-    ScriptedCluster(
-            int count,
-            Settings settings,
-            boolean instantDisk,
-            boolean byPosition,
-            @Nullable FailureTraceRecorder trace) {
-        this.instantDisk = instantDisk;
+    ScriptedCluster(StepScript script, boolean byPosition, @Nullable FailureTraceRecorder trace) {
+        this.script = script;
         this.byPosition = byPosition;
-        List<ServerId> ids = new ArrayList<>();
-        for (int id = 1; id <= count; id++) {
-            ids.add(new ServerId(id));
-        }
+        List<ServerId> ids =
+                IntStream.rangeClosed(1, script.servers()).mapToObj(ServerId::new).toList();
         oracle = new InvariantOracle(ids);
         Members members = Members.of(ids.toArray(ServerId[]::new));
         for (ServerId id : ids) {
-            cores.put(id, new ScriptedServer(id, members, settings, oracle, trace));
-            channels.put(id, new TreeMap<>());
-            ids.forEach(to -> channel(id, to));
+            cores.put(id, new ScriptedServer(id, members, script.settings(), oracle, trace));
         }
     }
 
@@ -77,22 +67,25 @@ final class ScriptedCluster {
         return core;
     }
 
-    @Nullable Violation violation() {
-        return oracle.violation();
-    }
-
-    /** Returns all messages ever sent, in order. */
-    List<SentMessage> sentMessages() {
-        return Collections.unmodifiableList(sentMessages);
-    }
-
-    /** Formats each server as the {@code show} command of a scenario does. */
-    List<String> describeServers() {
-        return cores.values().stream().map(ScriptedServer::describe).toList();
+    /** Executes every step that is possible, up to the first violation. */
+    ScriptRun run() {
+        List<ExecutedStep> executed = new ArrayList<>();
+        for (ScriptStep step : script.steps()) {
+            if (oracle.violation() != null) {
+                break;
+            }
+            ExecutedStep made = execute(step);
+            if (made != null) {
+                executed.add(made);
+            }
+        }
+        List<String> states = cores.values().stream().map(ScriptedServer::describe).toList();
+        return new ScriptRun(
+                script, executed, List.copyOf(sentMessages), oracle.violation(), states);
     }
 
     /** Executes a step and returns its result, or null if the step is not possible now. */
-    @Nullable ExecutedStep execute(ScriptStep wanted) {
+    private @Nullable ExecutedStep execute(ScriptStep wanted) {
         ScriptedServer core = core(wanted.at());
         SentMessage envelope = null;
         ScriptStep step = limitToPossible(wanted, core);
@@ -111,10 +104,10 @@ final class ScriptedCluster {
         if (step == null) {
             return null;
         }
-        List<Output> outputs = new ArrayList<>();
+        outputs = new ArrayList<>();
         String stopped = null;
         try {
-            execute(step, core, envelope == null ? List.of() : envelope.payloads, outputs);
+            execute(step, core, envelope == null ? List.of() : envelope.payloads);
         } catch (RuntimeException broken) {
             stopped = String.valueOf(broken.getMessage());
             oracle.report("I23", step.at() + " stopped on an exception: " + stopped);
@@ -151,53 +144,49 @@ final class ScriptedCluster {
         };
     }
 
-    private void execute(
-            ScriptStep step, ScriptedServer core, List<Payload> payloads, List<Output> outputs) {
+    private void execute(ScriptStep step, ScriptedServer core, List<Payload> payloads) {
         switch (step) {
-            case ScriptStep.Elapse ignored -> timeOut(core, outputs);
+            case ScriptStep.Elapse ignored -> timeOut(core);
             case ScriptStep.Campaign ignored -> {
-                timeOut(core, outputs);
-                grantPreVotes(core, outputs);
+                timeOut(core);
+                grantPreVotes(core);
             }
-            case ScriptStep.Silence ignored -> step(core, new Input.LeaderSilent(), outputs);
-            case ScriptStep.Heartbeat ignored -> step(core, new Input.HeartbeatDue(), outputs);
-            case ScriptStep.QuorumSilent ignored -> step(core, new Input.QuorumSilent(), outputs);
-            case ScriptStep.Lost(var unusedAt, var peer) ->
-                    step(core, new Input.Lost(peer), outputs);
+            case ScriptStep.Silence ignored -> step(core, new Input.LeaderSilent());
+            case ScriptStep.Heartbeat ignored -> step(core, new Input.HeartbeatDue());
+            case ScriptStep.QuorumSilent ignored -> step(core, new Input.QuorumSilent());
+            case ScriptStep.Lost(var unusedAt, var peer) -> step(core, new Input.Lost(peer));
             case ScriptStep.Propose(var unusedAt, var sizes) ->
-                    step(core, new Input.Propose(1, sizes), uniquePayloads(sizes.count()), outputs);
-            case ScriptStep.Read(var unusedAt, var ticket) ->
-                    step(core, new Input.Read(ticket), outputs);
-            case ScriptStep.Transfer(var unusedAt, var to) ->
-                    step(core, new Input.Transfer(1, to), outputs);
+                    step(core, new Input.Propose(1, sizes), uniquePayloads(sizes.count()));
+            case ScriptStep.Read(var unusedAt, var ticket) -> step(core, new Input.Read(ticket));
+            case ScriptStep.Transfer(var unusedAt, var to) -> step(core, new Input.Transfer(1, to));
             case ScriptStep.Hear(var at, var term) -> {
                 ServerId other = new ServerId(at.value() == 1 ? 2 : 1);
                 Message refused = new Message.RequestVoteReply(term, false);
-                step(core, new Input.Receive(other, refused), outputs);
+                step(core, new Input.Receive(other, refused));
             }
             case ScriptStep.Deliver(var from, var unusedAt, var message, var newer) ->
-                    step(core, new Input.Receive(from, message), payloads, outputs);
+                    step(core, new Input.Receive(from, message), payloads);
             case ScriptStep.Save(var unusedAt, var count) ->
-                    collect(core, core.save(count), List.of(), outputs);
+                    collect(core, core.save(count), List.of());
             case ScriptStep.Force(var unusedAt, var count) ->
-                    collect(core, core.force(count), List.of(), outputs);
+                    collect(core, core.force(count), List.of());
             case ScriptStep.Reboot(var unusedAt, var saves, var entries, var suspect) ->
                     core.reboot(saves, entries, suspect);
             case ScriptStep.Crash ignored -> {}
         }
     }
 
-    private void timeOut(ScriptedServer core, List<Output> outputs) {
-        step(core, new Input.LeaderSilent(), outputs);
-        step(core, new Input.ElectionElapsed(), outputs);
+    private void timeOut(ScriptedServer core) {
+        step(core, new Input.LeaderSilent());
+        step(core, new Input.ElectionElapsed());
     }
 
-    private void grantPreVotes(ScriptedServer core, List<Output> outputs) {
+    private void grantPreVotes(ScriptedServer core) {
         Message grant = new Message.PreVoteReply(core.status().currentTerm() + 1, true);
         for (ServerId peer : cores.keySet()) {
             if (!peer.equals(core.status().self())
                     && core.status().role() == Standing.PRE_CANDIDATE) {
-                step(core, new Input.Receive(peer, grant), outputs);
+                step(core, new Input.Receive(peer, grant));
             }
         }
     }
@@ -206,28 +195,22 @@ final class ScriptedCluster {
     private List<Payload> uniquePayloads(int count) {
         List<Payload> payloads = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            byte[] name = Long.toString(++commands).getBytes(StandardCharsets.UTF_8);
-            payloads.add(new Payload(Payload.Kind.COMMAND, Bytes.owned(name)));
+            payloads.add(new Payload(Payload.Kind.COMMAND, Bytes.utf8(Long.toString(++commands))));
         }
         return payloads;
     }
 
-    private void step(ScriptedServer core, Input input, List<Output> outputs) {
-        step(core, input, List.of(), outputs);
+    private void step(ScriptedServer core, Input input) {
+        step(core, input, List.of());
     }
 
-    private void step(
-            ScriptedServer core, Input input, List<Payload> payloads, List<Output> outputs) {
-        collect(core, core.step(input, payloads), payloads, outputs);
+    private void step(ScriptedServer core, Input input, List<Payload> payloads) {
+        collect(core, core.step(input, payloads), payloads);
     }
 
-    private void collect(
-            ScriptedServer core,
-            List<Output> issued,
-            List<Payload> payloads,
-            List<Output> outputs) {
+    private void collect(ScriptedServer core, List<Output> issued, List<Payload> payloads) {
         List<Output> all = new ArrayList<>(issued);
-        if (instantDisk) {
+        if (script.instantDisk()) {
             all.addAll(core.persistAll());
         }
         for (Output output : all) {

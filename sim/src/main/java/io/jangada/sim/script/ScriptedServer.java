@@ -36,49 +36,23 @@ final class ScriptedServer {
     private final InvariantOracle oracle;
     private final @Nullable FailureTraceRecorder trace;
     private HardState saved = HardState.INITIAL;
-    private final PayloadLog durable = new PayloadLog();
-    private final PayloadLog log = new PayloadLog();
+    private final List<StoredEntry> durable = new ArrayList<>();
+    private final List<StoredEntry> log = new ArrayList<>();
     private final ArrayDeque<HardState> saves = new ArrayDeque<>();
     private final ArrayDeque<PendingAppend> appends = new ArrayDeque<>();
     private Raft raft;
     private long token = 100;
 
-    private record PendingAppend(long write, Entries entries, List<Payload> payloads) {}
+    private record StoredEntry(long term, int size, Payload payload) {}
 
-    /** A log that includes the payloads of its entries. */
-    private static final class PayloadLog {
-        private final List<Long> terms = new ArrayList<>();
-        private final List<Payload> payloads = new ArrayList<>();
-        private final List<Integer> sizes = new ArrayList<>();
-
+    private record PendingAppend(long write, Entries entries, List<Payload> payloads) {
         /** Appends at most the first {@code count} entries, replacing any conflicting suffix. */
-        void append(Entries entries, List<Payload> bytes, int count) {
-            truncate((int) entries.first() - 1);
+        void appendTo(List<StoredEntry> log, int count) {
+            log.subList((int) entries.first() - 1, log.size()).clear();
             for (int i = 0; i < Math.min(count, entries.count()); i++) {
-                terms.add(entries.term(entries.first() + i));
-                sizes.add(entries.size(entries.first() + i));
-                payloads.add(bytes.get(i));
+                long index = entries.first() + i;
+                log.add(new StoredEntry(entries.term(index), entries.size(index), payloads.get(i)));
             }
-        }
-
-        private void truncate(int kept) {
-            terms.subList(kept, terms.size()).clear();
-            sizes.subList(kept, sizes.size()).clear();
-            payloads.subList(kept, payloads.size()).clear();
-        }
-
-        void copyFrom(PayloadLog other) {
-            truncate(0);
-            terms.addAll(other.terms);
-            sizes.addAll(other.sizes);
-            payloads.addAll(other.payloads);
-        }
-
-        Entries entries() {
-            return Entries.of(
-                    1,
-                    terms.stream().mapToLong(term -> term).toArray(),
-                    Sizes.of(sizes.stream().mapToInt(size -> size).toArray()));
         }
     }
 
@@ -97,7 +71,7 @@ final class ScriptedServer {
     }
 
     private Raft start(long suspectFrom, long firstToken) {
-        Entries whole = durable.entries();
+        Entries whole = entriesOf(durable);
         long suspect = suspectFrom == 0 ? whole.last() + 1 : suspectFrom;
         oracle.recovered(id, saved, whole, suspect);
         Start start = Start.of(id, members, saved, whole, suspect, firstToken);
@@ -123,8 +97,8 @@ final class ScriptedServer {
                 saves.add(hardState);
             } else if (output instanceof Output.Append append) {
                 List<Payload> bytes = InvariantOracle.appendedPayloads(append, input, payloads);
-                log.append(append.entries(), bytes, append.entries().count());
                 appends.add(new PendingAppend(append.write(), append.entries(), bytes));
+                appends.getLast().appendTo(log, append.entries().count());
             }
         }
         return outputs;
@@ -132,7 +106,9 @@ final class ScriptedServer {
 
     /** Returns the payloads that accompany {@code entries} when this server sends them. */
     List<Payload> payloads(Entries entries) {
-        return List.copyOf(log.payloads.subList((int) entries.first() - 1, (int) entries.last()));
+        return log.subList((int) entries.first() - 1, (int) entries.last()).stream()
+                .map(StoredEntry::payload)
+                .toList();
     }
 
     int pendingHardStates() {
@@ -154,7 +130,7 @@ final class ScriptedServer {
         long write = 0;
         for (int i = 0; i < count; i++) {
             PendingAppend next = appends.remove();
-            durable.append(next.entries, next.payloads, next.entries.count());
+            next.appendTo(durable, next.entries.count());
             write = next.write;
         }
         return step(new Input.LogPersisted(write), List.of());
@@ -177,14 +153,15 @@ final class ScriptedServer {
         int left = entries;
         for (PendingAppend each : appends) {
             if (left > 0) {
-                durable.append(each.entries, each.payloads, left);
+                each.appendTo(durable, left);
                 left -= each.entries.count();
             }
         }
         saves.clear();
         appends.clear();
-        log.copyFrom(durable);
-        long lastTerm = durable.terms.isEmpty() ? 0 : durable.terms.getLast();
+        log.clear();
+        log.addAll(durable);
+        long lastTerm = durable.isEmpty() ? 0 : durable.getLast().term();
         if (lastTerm > saved.currentTerm()) {
             saved = new HardState(lastTerm, null);
         }
@@ -193,7 +170,7 @@ final class ScriptedServer {
         if (trace != null) {
             trace.crashed(id, 0);
         }
-        raft = start(suspectFrom > durable.terms.size() ? 0 : suspectFrom, token);
+        raft = start(suspectFrom > durable.size() ? 0 : suspectFrom, token);
     }
 
     /** Returns the number of entries that are not yet durable. */
@@ -207,6 +184,13 @@ final class ScriptedServer {
 
     /** Formats the server as the {@code show} command of a scenario does. */
     String describe() {
-        return RaftTraceFormatter.format(raft.status(), log.entries());
+        return RaftTraceFormatter.format(raft.status(), entriesOf(log));
+    }
+
+    private static Entries entriesOf(List<StoredEntry> log) {
+        return Entries.of(
+                1,
+                log.stream().mapToLong(StoredEntry::term).toArray(),
+                Sizes.of(log.stream().mapToInt(StoredEntry::size).toArray()));
     }
 }

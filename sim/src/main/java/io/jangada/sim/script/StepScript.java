@@ -4,8 +4,6 @@ import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -77,31 +75,6 @@ public record StepScript(
 
     /** Executes every step that is possible, up to the first violation. */
     public ScriptRun run() {
-        return run(false);
-    }
-
-    /**
-     * Executes the script; {@code byPosition} is explained at {@link
-     * ScriptedCluster#ScriptedCluster}.
-     */
-    ScriptRun run(boolean byPosition) {
-        return run(byPosition, null);
-    }
-
-    ScriptRun run(boolean byPosition, @Nullable FailureTraceRecorder trace) {
-        ScriptedCluster cores =
-                new ScriptedCluster(servers, settings, instantDisk, byPosition, trace);
-        List<ExecutedStep> executed = new ArrayList<>();
-        for (ScriptStep step : steps) {
-            if (cores.violation() != null) {
-                break;
-            }
-            ExecutedStep made = cores.execute(step);
-            if (made != null) {
-                executed.add(made);
-            }
-        }
-        return new ScriptRun(
-                this, executed, cores.sentMessages(), cores.violation(), cores.describeServers());
+        return new ScriptedCluster(this, /* byPosition= */ false, null).run();
     }
 }

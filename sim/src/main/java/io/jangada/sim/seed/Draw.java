@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
 
 /**
  * The scenario generator: derives a cluster, its clients and a fault schedule from a {@link Family}
@@ -103,8 +104,8 @@ public final class Draw {
         long heartbeat = choice.between(30, 120) * MS;
         long election = heartbeat * (choice.happens(0.3) ? 3 : 5 + choice.below(5));
         if (family == Family.IMPATIENT) {
-            election = 30 * heartbeat; // a member that requests votes at each heartbeat then gets
-            // them soon
+            // A member that requests votes at each heartbeat then gets them soon.
+            election = 30 * heartbeat;
         }
         return new Settings(
                 election,
@@ -403,8 +404,7 @@ public final class Draw {
             long durationNanos =
                     2 * core.electionTimeoutMin()
                             + choice.between(0, 4 * core.electionTimeoutMin());
-            List<Trouble.Link> links = shape.ofLeader(members);
-            faults.add(new Trouble.Cut(at + core.heartbeat(), durationNanos, links, shape.word()));
+            faults.add(shape.around(0, members, at + core.heartbeat(), durationNanos));
             for (int member = 1; member <= members; member++) {
                 faults.add(new Trouble.Drift(at + 2 * durationNanos, member, 1));
             }
@@ -430,20 +430,14 @@ public final class Draw {
         long cut = at + (transfers ? choice.spread(MS / 2, 5 * MS) : core.heartbeat());
         long durationNanos =
                 2 * core.electionTimeoutMin() + choice.between(0, core.electionTimeoutMin());
-        faults.add(
-                new Trouble.Cut(
-                        cut,
-                        durationNanos,
-                        PartitionShape.ISOLATE.ofLeader(members),
-                        PartitionShape.ISOLATE.word()));
+        faults.add(PartitionShape.ISOLATE.around(0, members, cut, durationNanos));
     }
 
     /** Draws an I/O error. About a third of them hit the vote file. */
     private Trouble diskFault(long at) {
         boolean vote = choice.happens(0.3);
-        SimDisk.Kind kind =
-                (vote ? VOTE_KINDS : FAILING_OPERATIONS)
-                        .get(choice.below(vote ? 2 : FAILING_OPERATIONS.size()));
+        List<SimDisk.Kind> kinds = vote ? VOTE_KINDS : FAILING_OPERATIONS;
+        SimDisk.Kind kind = kinds.get(choice.below(kinds.size()));
         return new Trouble.DiskFault(
                 at, drawTarget(), kind, vote ? "vote" : "", SimDisk.Fault.IO_ERROR);
     }
@@ -477,15 +471,11 @@ public final class Draw {
         return chosen.isEmpty() ? List.of(drawTarget()) : chosen;
     }
 
-    private interface PairFault {
-        Trouble create(int one, int other);
-    }
-
-    private void addForPair(PairFault fault) {
+    private void addForPair(BiFunction<Integer, Integer, Trouble> fault) {
         if (members > 1) {
             int one = 1 + choice.below(members);
             int other = 1 + (one + choice.below(members - 1)) % members;
-            faults.add(fault.create(one, other));
+            faults.add(fault.apply(one, other));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.jangada.sim.seed;
 
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.Trouble.Link;
 
 import java.util.ArrayList;
@@ -35,11 +36,9 @@ enum PartitionShape {
         return links(members, target, 1 + choice.below(members), choice);
     }
 
-    /**
-     * Returns the links to cut around the current leader. Only for shapes that affect one member.
-     */
-    List<Link> ofLeader(int members) {
-        return of(0, members);
+    /** Returns a partition of {@link #of these links}. Only for shapes that affect one member. */
+    Trouble.Cut around(int target, int members, long at, long length) {
+        return new Trouble.Cut(at, length, of(target, members), word());
     }
 
     /** Returns the links to cut around one member; 0 stands for the current leader. */

@@ -4,6 +4,8 @@ import io.jangada.kv.Result;
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.world.Features;
 import io.jangada.sim.world.Profile;
+import io.jangada.sim.world.Setup;
+import io.jangada.sim.world.Setups;
 import io.jangada.sim.world.Variant;
 import io.jangada.sim.world.World;
 
@@ -28,10 +30,9 @@ public record RunPlan(WorkloadKind workload, Profile profile, @Nullable Variant 
     }
 
     private Scene adapt(Scene scene) {
-        return profile == Profile.LEGACY
-                ? scene
-                : new Scene(
-                        scene.seed(), DurableWorlds.setup(scene), scene.load(), scene.troubles());
+        Setup setup =
+                profile == Profile.LEGACY ? scene.setup() : Setups.withSmallChunks(scene.setup());
+        return new Scene(scene.seed(), setup, scene.load(), scene.troubles());
     }
 
     private World<Result> configure(World<Result> world) {

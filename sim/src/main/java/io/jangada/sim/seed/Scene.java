@@ -28,10 +28,6 @@ public record Scene(long seed, Setup setup, KeyValueLoad.Size load, List<Trouble
         return new World<>(seed, setup, troubles, clients);
     }
 
-    Scene withMembers(int members) {
-        return new Scene(seed, setup.withMembers(members), load, troubles);
-    }
-
     Scene with(List<Trouble> others) {
         return new Scene(seed, setup, load, others);
     }

@@ -83,8 +83,7 @@ public final class SceneShrinker {
     }
 
     private void reduceFaults() {
-        var unused =
-                DeltaDebugger.minimize(smallest.troubles(), rest -> tryScene(smallest.with(rest)));
+        DeltaDebugger.minimize(smallest.troubles(), rest -> tryScene(smallest.with(rest)));
     }
 
     private void reduceClientsAndKeys() {

@@ -50,8 +50,7 @@ final class ScriptedFaults {
                 long durationNanos = choice.between(election, 3 * election);
                 PartitionShape shape =
                         choice.happens(0.8) ? PartitionShape.ISOLATE : PartitionShape.DEAF;
-                faults.add(
-                        new Trouble.Cut(at, durationNanos, shape.ofLeader(members), shape.word()));
+                faults.add(shape.around(0, members, at, durationNanos));
                 // The next leader is partitioned away shortly before or after this one is
                 // reconnected.
                 at += durationNanos - choice.between(0, heartbeat) + choice.between(0, heartbeat);
@@ -124,15 +123,10 @@ final class ScriptedFaults {
         while (at < length - 4 * election - 3 * SECOND) {
             long durationNanos = 4 * election + choice.between(SECOND, 3 * SECOND);
             if (choice.happens(0.5)) {
-                PartitionShape shape = PartitionShape.ISOLATE;
-                faults.add(
-                        new Trouble.Cut(at, durationNanos, shape.ofLeader(members), shape.word()));
+                faults.add(PartitionShape.ISOLATE.around(0, members, at, durationNanos));
                 faults.add(change(at));
             } else {
-                int member = 1 + choice.below(voters);
-                List<Trouble.Link> links = PartitionShape.MUTE.of(member, members);
-                faults.add(new Trouble.Cut(at, durationNanos, links, "unheard"));
-                faults.add(new Trouble.Crash(at + durationNanos - heartbeat, member, heartbeat));
+                muteAndCrash(1 + choice.below(voters), at, durationNanos);
             }
             at += durationNanos + choice.between(4 * election, 8 * election);
         }
@@ -199,10 +193,7 @@ final class ScriptedFaults {
         while (at < length - 6 * election) {
             int member = 1 + choice.below(voters);
             long durationNanos = choice.between(2 * heartbeat, election);
-            faults.add(
-                    new Trouble.Cut(
-                            at, durationNanos, PartitionShape.MUTE.of(member, members), "unheard"));
-            faults.add(new Trouble.Crash(at + durationNanos - heartbeat, member, heartbeat));
+            muteAndCrash(member, at, durationNanos);
             for (int other = 1; other <= members; other++) {
                 if (other != member) {
                     faults.add(new Trouble.Reset(at + durationNanos + 1, member, other));
@@ -235,8 +226,7 @@ final class ScriptedFaults {
             faults.add(new Trouble.Cut(at, 5 * election, both, "impatient"));
             at += choice.between(5 * election / 2, 3 * election);
             addLeaseReads(leader, at - 2 * heartbeat, at, heartbeat / 4);
-            PartitionShape shape = PartitionShape.ISOLATE;
-            faults.add(new Trouble.Cut(at, 2 * election, shape.of(leader, members), shape.word()));
+            faults.add(PartitionShape.ISOLATE.around(leader, members, at, 2 * election));
             addLeaseReads(leader, at + election * 9 / 10, at + election * 11 / 10, heartbeat / 20);
             at += 2 * election;
             faults.add(new Trouble.Drift(at, leader, World.LEASE_RATE_MAX));
@@ -249,5 +239,10 @@ final class ScriptedFaults {
         for (long at = from; at < to; at += pause) {
             faults.add(new Trouble.Read(at, member));
         }
+    }
+
+    private void muteAndCrash(int member, long at, long nanos) {
+        faults.add(new Trouble.Cut(at, nanos, PartitionShape.MUTE.of(member, members), "unheard"));
+        faults.add(new Trouble.Crash(at + nanos - heartbeat, member, heartbeat));
     }
 }

@@ -1,9 +1,14 @@
 package io.jangada.sim.seed;
 
 import io.jangada.kv.Result;
+import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.load.SessionLoad;
+import io.jangada.sim.load.consistency.ConsistencyLoad;
 import io.jangada.sim.load.database.DatabaseLoad;
 import io.jangada.sim.world.DurableCase;
+import io.jangada.sim.world.Setup;
+import io.jangada.sim.world.Setups;
+import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.World;
 
 import java.util.EnumSet;
@@ -18,7 +23,7 @@ import java.util.stream.Stream;
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
 public enum WorkloadKind {
-    /** {@link io.jangada.sim.load.KeyValueLoad}. */
+    /** {@link KeyValueLoad}. */
     KEY_VALUE,
     /** {@link DatabaseLoad}. */
     DATABASE,
@@ -41,67 +46,75 @@ public enum WorkloadKind {
      * World#withLogDamage}.
      */
     REPAIR,
-    /**
-     * {@link io.jangada.sim.load.consistency.ConsistencyLoad}, during a rolling upgrade if the seed
-     * is a multiple of 3.
-     */
+    /** {@link ConsistencyLoad}, during a rolling upgrade if the seed is a multiple of 3. */
     CONSISTENCY;
 
     /** A run of {@code scene} with this workload, not yet started. */
     public World<Result> world(Scene scene) {
+        long seed = scene.seed();
+        List<Trouble> faults = scene.troubles();
+        Setup chunked = Setups.withSmallChunks(scene.setup());
+        World<Result> world =
+                switch (this) {
+                    case KEY_VALUE, ROLLING_UPGRADE, DISK_ROLLBACK, SHORTCUTS, REPAIR ->
+                            scene.world();
+                    case DATABASE ->
+                            new World<>(
+                                    seed, scene.setup(), faults, new DatabaseLoad(scene.load()));
+                    case SESSIONS ->
+                            SessionLoad.world(
+                                    seed,
+                                    scene.setup(),
+                                    faults,
+                                    scene.load(),
+                                    SessionLoad.Flood.NONE);
+                    case DURABLE ->
+                            SessionLoad.durableModelWorld(
+                                    seed, chunked, faults, sessionClients(scene));
+                    case DURABLE_DATABASE -> {
+                        DatabaseLoad load = new DatabaseLoad(scene.load());
+                        yield new World<>(seed, chunked, faults, load)
+                                .withDurableMachines(load::onEngine);
+                    }
+                    case DURABLE_SESSIONS ->
+                            SessionLoad.durableDatabaseWorld(
+                                    seed, chunked, faults, sessionClients(scene));
+                    case CONSISTENCY -> ConsistencyLoad.world(seed, chunked, faults);
+                };
         return switch (this) {
-            case KEY_VALUE -> scene.world();
-            case ROLLING_UPGRADE -> scene.world().withRollingUpgrade();
-            case DISK_ROLLBACK -> scene.world().withDiskRollbacks();
-            case SHORTCUTS -> scene.world().withShortcuts();
-            case REPAIR ->
-                    (scene.seed() % 2 == 0 ? scene.world().withShortcuts() : scene.world())
-                            .withLogDamage();
-            case SESSIONS -> sessions(scene);
-            case DURABLE -> DurableWorlds.model(scene);
-            case DURABLE_DATABASE -> DurableWorlds.database(scene);
-            case DURABLE_SESSIONS -> DurableWorlds.sessions(scene);
-            case CONSISTENCY -> DurableWorlds.consistency(scene);
-            case DATABASE ->
-                    new World<>(
-                            scene.seed(),
-                            scene.setup(),
-                            scene.troubles(),
-                            new DatabaseLoad(scene.load()));
+            case KEY_VALUE, DATABASE -> world;
+            case ROLLING_UPGRADE -> world.withRollingUpgrade();
+            case DISK_ROLLBACK -> world.withDiskRollbacks();
+            case SHORTCUTS -> world.withShortcuts();
+            case REPAIR -> (seed % 2 == 0 ? world.withShortcuts() : world).withLogDamage();
+            case DURABLE_DATABASE, DURABLE_SESSIONS -> raised(world, seed % 2 == 0);
+            case SESSIONS, CONSISTENCY -> raised(world, seed % 3 == 0);
+            case DURABLE -> raised(world, seed % 4 == 0);
         };
     }
 
-    private static World<Result> sessions(Scene scene) {
-        World<Result> world =
-                SessionLoad.world(
-                        scene.seed(),
-                        scene.setup(),
-                        scene.troubles(),
-                        scene.load(),
-                        SessionLoad.Flood.NONE);
-        return scene.seed() % 3 == 0
-                ? world.withRollingUpgrade()
-                : world.withLatestClusterVersion();
+    /** One client of each kind. They retry so often that more would only make the run slow. */
+    private static KeyValueLoad.Size sessionClients(Scene scene) {
+        KeyValueLoad.Size size = scene.load();
+        return new KeyValueLoad.Size(
+                Math.min(2, size.clients()), size.keys(), 2 * size.pause(), size.valueBytes());
+    }
+
+    /** Lets the cluster version rise, in a rolling upgrade or at once. */
+    private static World<Result> raised(World<Result> world, boolean rolling) {
+        return rolling ? world.withRollingUpgrade() : world.withLatestClusterVersion();
     }
 
     /** The cases that enough seeds of this workload must reach; none unless it tests durability. */
     public Set<DurableCase> durableCases() {
         return switch (this) {
-            case KEY_VALUE,
-                    DATABASE,
-                    ROLLING_UPGRADE,
-                    DISK_ROLLBACK,
-                    SESSIONS,
-                    SHORTCUTS,
-                    REPAIR,
-                    CONSISTENCY ->
-                    EnumSet.noneOf(DurableCase.class);
             case DURABLE ->
                     EnumSet.range(
                             DurableCase.STARTED_FROM_STORED_STATE, DurableCase.SAVED_RESULT_READ);
             case DURABLE_DATABASE ->
                     EnumSet.complementOf(EnumSet.of(DurableCase.SAVED_RESULT_READ));
             case DURABLE_SESSIONS -> EnumSet.allOf(DurableCase.class);
+            default -> EnumSet.noneOf(DurableCase.class);
         };
     }
 

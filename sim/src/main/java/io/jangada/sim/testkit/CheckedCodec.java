@@ -14,14 +14,7 @@ import java.util.function.Supplier;
  * round trip, because a member would only count a failure. To a member it is the codec of {@link
  * Result}s.
  */
-final class CheckedCodec implements ResultCodec<Result> {
-    private final ResultCodec<Object> codec;
-    private final String machine;
-
-    CheckedCodec(ResultCodec<Object> codec, String machine) {
-        this.codec = codec;
-        this.machine = machine;
-    }
+record CheckedCodec(ResultCodec<Object> codec, String machine) implements ResultCodec<Result> {
 
     /** Returns the result of the command at {@code index} with its encoding. */
     Result check(long index, Object result) {

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 
@@ -98,11 +97,6 @@ final class Experiments {
                     replay.endBatch(recorded);
                     replay.applyEach(commands.subList(0, count), recorded);
                 });
-    }
-
-    private Replay replayWith(BiConsumer<Replay, Command> step) {
-        return replay(0, checkpoints::contains)
-                .then(replay -> commands.forEach(command -> step.accept(replay, command)));
     }
 
     /** An idle instance must not change while another one applies commands. */
@@ -225,16 +219,18 @@ final class Experiments {
     }
 
     private @Nullable Defect withMaintenance() {
-        Replay replay =
-                replayWith((each, command) -> {
-                    maintain(each);
-                    each.apply(command);
-                    each.endBatch(Experiments::never);
-                    maintain(each);
-                    if (checkpoints.contains(command.index())) {
-                        each.recordState();
-                    }
-                });
+        Replay replay = replay(0, checkpoints::contains);
+        for (Command command : commands) {
+            replay.then(each -> {
+                maintain(each);
+                each.apply(command);
+                each.endBatch(Experiments::never);
+                maintain(each);
+                if (checkpoints.contains(command.index())) {
+                    each.recordState();
+                }
+            });
+        }
         Defect defect =
                 compare(
                         Problem.MAINTAIN_CHANGES_STATE,

@@ -64,7 +64,7 @@ final class Instance {
         call(method, returningTrue(code));
     }
 
-    private static Supplier<Boolean> returningTrue(Runnable code) {
+    static Supplier<Boolean> returningTrue(Runnable code) {
         return () -> {
             code.run();
             return true;

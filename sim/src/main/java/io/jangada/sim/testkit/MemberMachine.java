@@ -40,12 +40,7 @@ final class MemberMachine implements StateMachine<Result> {
     }
 
     private void watch(Runnable step) {
-        history.watch(
-                lastRestore,
-                () -> {
-                    step.run();
-                    return true;
-                });
+        history.watch(lastRestore, Instance.returningTrue(step));
     }
 
     private Command next(long index, Bytes bytes) {

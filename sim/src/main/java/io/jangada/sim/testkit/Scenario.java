@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The cluster and the faults of one seed. Unlike the families that test Jangada itself, every seed
@@ -114,11 +115,7 @@ record Scenario(long seed, Setup setup, List<Trouble> faults) {
     }
 
     private static List<Integer> everyMember(Setup setup) {
-        List<Integer> members = new ArrayList<>();
-        for (int member = 1; member <= setup.members(); member++) {
-            members.add(member);
-        }
-        return members;
+        return IntStream.rangeClosed(1, setup.members()).boxed().toList();
     }
 
     private static Trouble isolate(int member, long at, long length, Setup setup) {

@@ -10,18 +10,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /** One seed: runs the cluster, then the {@link Experiments} on the commands that it committed. */
-final class SeedRun {
-    private final Subject subject;
-    private final Scenario scenario;
-    private final CommandSource commands;
-    private final Activity activity;
-
-    SeedRun(Subject subject, Scenario scenario, CommandSource commands, Activity activity) {
-        this.subject = subject;
-        this.scenario = scenario;
-        this.commands = commands;
-        this.activity = activity;
-    }
+record SeedRun(Subject subject, Scenario scenario, CommandSource commands, Activity activity) {
 
     /** Throws a {@link SimulationFailure} unless the seed passes. */
     void run() {
@@ -80,7 +69,6 @@ final class SeedRun {
         try {
             World.Run run =
                     new World<>(scenario.seed(), scenario.setup(), scenario.faults(), clients)
-                            .withLatestClusterVersion()
                             .run();
             count(run.coverage());
             Violation violation = run.violation();

@@ -7,23 +7,16 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.function.Function;
 
-/** Removes commands for as long as an experiment shows the same defect. */
-final class Shrinker {
+/**
+ * Removes commands for as long as an experiment shows the same defect.
+ *
+ * @param total the number of commands in the run
+ */
+record Shrinker(Subject subject, List<Long> suspects, int total) {
     /** Shrinking stops after this many attempts, or once they add up to this many commands. */
     private static final int ATTEMPTS_MAX = 500;
 
     private static final long COMMANDS_MAX = 20_000;
-
-    private final Subject subject;
-    private final List<Long> suspects;
-    private final int total;
-
-    /** {@code total} is the number of commands in the run. */
-    Shrinker(Subject subject, List<Long> suspects, int total) {
-        this.subject = subject;
-        this.suspects = suspects;
-        this.total = total;
-    }
 
     /** Runs one experiment, and returns its defect with the fewest commands, or null. */
     @Nullable Diagnosis diagnose(

@@ -24,5 +24,5 @@ public interface HealingGoal {
     @Nullable String missing(List<ServerId> participants);
 
     /** Called once, when nothing is missing any more. */
-    void onReached();
+    default void onReached() {}
 }

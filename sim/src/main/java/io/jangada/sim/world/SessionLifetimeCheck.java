@@ -1,13 +1,10 @@
 package io.jangada.sim.world;
 
-import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
-import io.jangada.node.storage.Payload;
-import io.jangada.raft.Input;
-import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
+import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 
@@ -88,7 +85,7 @@ public final class SessionLifetimeCheck {
 
     /** Reads the members' clocks. */
     public Moment now() {
-        long now = world.eventQueue().now();
+        long now = world.now();
         return new Moment(
                 now, world.hosts().stream().mapToLong(host -> host.clock.read(now)).toArray());
     }
@@ -111,7 +108,7 @@ public final class SessionLifetimeCheck {
         if (sent.nowNanos > session.lastUse.nowNanos) {
             session.lastUse = sent;
             if (session.endedBy > 0) {
-                var unused = checkEnd(session);
+                checkEnd(session);
             }
         }
     }
@@ -131,12 +128,9 @@ public final class SessionLifetimeCheck {
     }
 
     /** Called after each step of a member's core. */
-    void onStep(
-            SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
-        if (input instanceof Input.Propose
-                && EntryCodec.decode(payloads.getFirst())
-                        instanceof NodeCommand.ExpireSessions command
-                && outputs.stream().anyMatch(Output.Append.class::isInstance)) {
+    void onStep(SimHost<?> host, CoreStep step) {
+        Raft raft = step.raft();
+        if (step.proposedCommand() instanceof NodeCommand.ExpireSessions command) {
             long index = raft.status().lastLogIndex();
             proposedExpiries.put(
                     new EntryId(index, raft.term(index)),
@@ -179,7 +173,7 @@ public final class SessionLifetimeCheck {
         open.removeIf(session -> session.endedBy > 0);
         for (Expiry expiry : expiries(tableIndex, index)) {
             if (expiry.lastUsedIndexes().stream().map(usedAt::get).anyMatch(next::containsKey)) {
-                world.coverage().count(SessionCase.EXPIRY_OVERTAKEN.label());
+                world.count(SessionCase.EXPIRY_OVERTAKEN.label());
             }
         }
         table = next;
@@ -194,7 +188,7 @@ public final class SessionLifetimeCheck {
         session.endedAfter = after;
         session.endedBy = by;
         session.mayBeEvicted = table.size() + by - after > SessionLimits.SESSIONS_MAX;
-        world.coverage().count(checkEnd(session).label());
+        world.count(checkEnd(session).label());
     }
 
     /** Checks that the session had a reason to end, and returns that reason. */
@@ -223,6 +217,6 @@ public final class SessionLifetimeCheck {
     }
 
     private void report(String sentence) {
-        world.oracle().report("I15", sentence);
+        world.report("I15", sentence);
     }
 }

@@ -4,11 +4,9 @@ import io.jangada.node.Member;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionStats;
-import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Input;
 import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
+import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.MonitoredStateMachine;
 import io.jangada.sim.internal.cluster.SimHost;
@@ -16,7 +14,6 @@ import io.jangada.sim.internal.cluster.SimWorld;
 
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
@@ -51,9 +48,10 @@ final class SessionTableCheck implements Extension {
     }
 
     @Override
-    public void onStarted(SimHost<?> host, Member<?> member, MonitoredStateMachine<?> machine) {
+    public void onStarted(SimHost<?> host, Member<?> member) {
         downloaded[host.number] = false;
         member.observeSessions((index, request) -> onExecuted(host, index, request));
+        MonitoredStateMachine<?> machine = host.monitor();
         machine.listen(
                 new MonitoredStateMachine.Listener() {
                     @Override
@@ -78,10 +76,10 @@ final class SessionTableCheck implements Extension {
     }
 
     @Override
-    public void onStep(
-            SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
-        downloaded[host.number] |= outputs.stream().anyMatch(Output.Restore.class::isInstance);
-        lifetimes.onStep(host, raft, input, payloads, outputs);
+    public void onStep(SimHost<?> host, CoreStep step) {
+        downloaded[host.number] |=
+                step.outputs().stream().anyMatch(Output.Restore.class::isInstance);
+        lifetimes.onStep(host, step);
     }
 
     private void onExecuted(SimHost<?> host, long index, RequestId id) {
@@ -143,10 +141,10 @@ final class SessionTableCheck implements Extension {
     }
 
     private void count(SessionCase reached) {
-        world.coverage().count(reached.label());
+        world.count(reached.label());
     }
 
     private void report(String sentence) {
-        world.oracle().report("I15", sentence);
+        world.report("I15", sentence);
     }
 }

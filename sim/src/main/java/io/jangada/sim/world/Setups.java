@@ -5,7 +5,25 @@ import io.jangada.node.storage.Limits;
 
 /** Copies of a {@link Setup} that only Jangada's own scenarios need. */
 public final class Setups {
+    private static final int SMALL_CHUNK_BYTES = 4 << 10;
+
     private Setups() {}
+
+    /** Returns a copy in which even the snapshots of a simulated state have several chunks. */
+    public static Setup withSmallChunks(Setup setup) {
+        Limits limits = setup.limits();
+        Limits smallChunks =
+                new Limits(
+                        limits.segmentBytes(),
+                        limits.identifierBytes(),
+                        limits.payloadBytesMax(),
+                        limits.queueBytesMax(),
+                        limits.batchBytesMax(),
+                        limits.recentBytesMax(),
+                        limits.fetchesMax(),
+                        SMALL_CHUNK_BYTES);
+        return withStorage(setup, smallChunks, setup.snapshots());
+    }
 
     public static Setup withSnapshots(Setup setup, SnapshotPolicy snapshots) {
         return withStorage(setup, setup.limits(), snapshots);

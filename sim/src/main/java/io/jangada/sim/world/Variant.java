@@ -58,15 +58,15 @@ public enum Variant {
     <R> Extension extension(SimWorld<R> world) {
         return switch (this) {
             case NONE -> new Extension() {};
-            case OLD_RELEASE -> RollingUpgrade.stalled(world);
-            case ROLLING_UPGRADE -> RollingUpgrade.complete(world);
+            case OLD_RELEASE -> new RollingUpgrade(world, /* stalled= */ true);
+            case ROLLING_UPGRADE -> new RollingUpgrade(world, /* stalled= */ false);
             case FOUNDING -> new FoundingAccidents(world);
             case DISK_ROLLBACK -> new DiskRollbacks(world);
             case APPLY_STALL ->
                     PriorityReturns.isDrawn(world)
                             ? new PriorityReturns(world)
                             : new ApplyStalls<>(world);
-            case LOG_DAMAGE -> new LogDamageInjector<>(world, world.choice("log damage"));
+            case LOG_DAMAGE -> new LogDamageInjector<>(world);
             case SNAPSHOT_FAILURE -> new SnapshotFailures(world);
             case STORE_DAMAGE -> new StoreDamageInjector(world);
             case LOST_STORE -> new StoreOperator<>(world);

@@ -42,12 +42,7 @@ class MutantRunnerTest {
         assertThat(rows)
                 .allMatch(MutantResult::isSuccess)
                 .noneMatch(MutantResult::hasUnexpectedKiller);
-        assertThat(events)
-                .containsExactly(
-                        "begins M1 another limit",
-                        "ends M1 true",
-                        "begins none sim calm",
-                        "ends none true");
+        assertThat(events).containsExactly("M1 another limit true", "none sim calm true");
     }
 
     @Test
@@ -95,7 +90,7 @@ class MutantRunnerTest {
         List<MutantResult> rows;
         try (MutantCompiler compiler = repository.compiler()) {
             rows =
-                    new MutantRunner(compiler, hasty, () -> nanos += 600_000_000L, listener())
+                    new MutantRunner(compiler, hasty, () -> nanos += 600_000_000L, this::onResult)
                             .run(
                                     List.of(
                                             FakeRepository.mutant(
@@ -161,13 +156,13 @@ class MutantRunnerTest {
                 new MutantRunner.SearchLimits(1, 100, 1_000_000_000L, true);
         try (MutantCompiler compiler = repository.compiler()) {
             List<MutantResult> rows =
-                    new MutantRunner(compiler, limits, () -> 0, listener())
+                    new MutantRunner(compiler, limits, () -> 0, this::onResult)
                             .run(mutants, SEQUENTIAL);
             assertThat(rows).allMatch(MutantResult::isSuccess);
             assertThat(rows)
                     .extracting(row -> row.verdict().seeds())
                     .containsExactly(1L, 1L, 5L, 5L, 6L);
-            assertThat(events).filteredOn(line -> line.startsWith("begins none")).hasSize(1);
+            assertThat(events).filteredOn(line -> line.startsWith("none")).hasSize(1);
         }
     }
 
@@ -215,22 +210,12 @@ class MutantRunnerTest {
     private List<MutantResult> run(MutantRunner.SearchLimits limits, Mutant mutant)
             throws IOException, InterruptedException {
         try (MutantCompiler compiler = repository.compiler()) {
-            return new MutantRunner(compiler, limits, () -> 0, listener())
+            return new MutantRunner(compiler, limits, () -> 0, this::onResult)
                     .run(List.of(mutant), SEQUENTIAL);
         }
     }
 
-    private MutantRunner.RunListener listener() {
-        return new MutantRunner.RunListener() {
-            @Override
-            public void onStart(String id, String title) {
-                events.add("begins " + id + " " + title);
-            }
-
-            @Override
-            public void onResult(MutantResult row) {
-                events.add("ends " + row.id() + " " + row.isSuccess());
-            }
-        };
+    private void onResult(MutantResult row) {
+        events.add(row.id() + " " + row.title() + " " + row.isSuccess());
     }
 }

@@ -2,6 +2,7 @@ package io.jangada.sim.seed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.sim.nemesis.DurableMachineRow;
 import io.jangada.sim.storage.RowTally;
 import io.jangada.sim.world.DurableCase;
 import io.jangada.sim.world.World;

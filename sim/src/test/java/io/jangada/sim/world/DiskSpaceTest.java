@@ -48,7 +48,7 @@ final class DiskSpaceTest {
         SimHost<Long> host = world.state().hosts().getFirst();
         // Between two restarts the member writes less than the policy's bytes.
         for (long at = 4 * SECOND; restarts && at < 40 * SECOND; at += 4 * SECOND) {
-            world.state().eventQueue().at(at, () -> host.crashAndRestart(true, 10 * MS));
+            world.state().at(at, () -> host.crashAndRestart(true, 10 * MS));
         }
         List<Long> journalBytes = new ArrayList<>();
         sample(
@@ -98,7 +98,6 @@ final class DiskSpaceTest {
         host.disk.setCapacity(6 * SEGMENT + SMALL_FILES);
         long[] beforeRestart = new long[1];
         world.state()
-                .eventQueue()
                 .at(
                         10 * SECOND,
                         () -> {
@@ -122,7 +121,6 @@ final class DiskSpaceTest {
         host.disk.setCapacity(4 * SEGMENT + SMALL_FILES);
         long[] stalledAt = new long[1];
         world.state()
-                .eventQueue()
                 .at(
                         40 * SECOND,
                         () -> {
@@ -132,7 +130,6 @@ final class DiskSpaceTest {
                             writer.snapshots = true;
                         });
         world.state()
-                .eventQueue()
                 .at(
                         89 * SECOND,
                         () ->
@@ -152,7 +149,7 @@ final class DiskSpaceTest {
 
     private static void sample(World<Long> world, Runnable probe) {
         for (long at = SECOND; at < world.state().setup().troubled(); at += 20 * MS) {
-            world.state().eventQueue().at(at, probe);
+            world.state().at(at, probe);
         }
     }
 

@@ -4,7 +4,6 @@ import io.jangada.sim.chance.Choice;
 import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.world.Coverage;
 
-import java.io.IOException;
 import java.util.List;
 
 /** Injects bit rot: flips bits in the files of a member that is down. */
@@ -38,42 +37,28 @@ final class BitRotInjector {
 
     /** Flips one bit in the data of every snapshot; returns false if there is no snapshot. */
     boolean corruptSnapshots(SimDisk disk) {
-        try {
-            boolean flipped = false;
-            for (String file : disk.list()) {
-                if (file.startsWith("snapshot-") && disk.size(file) > 0) {
-                    disk.flip(file, drawOffset(disk.contents(file)), choice.below(8));
-                    coverage.count("bit flipped");
-                    flipped = true;
-                }
-            }
-            return flipped;
-        } catch (IOException impossible) {
-            throw new IllegalStateException(
-                    "a disk operation failed while the member was down", impossible);
+        boolean flipped = false;
+        for (String file : disk.files()) {
+            flipped |= file.startsWith("snapshot-") && flipBit(disk, file);
         }
+        return flipped;
     }
 
     /**
      * Flips one bit of a random file; returns false if there is no file or the chosen one is empty.
      */
     boolean corruptOneFile(SimDisk disk) {
-        try {
-            List<String> files = disk.list();
-            if (files.isEmpty()) {
-                return false;
-            }
-            String file = files.get(choice.below(files.size()));
-            int size = (int) disk.size(file);
-            if (size == 0) {
-                return false;
-            }
-            disk.flip(file, drawOffset(disk.contents(file)), choice.below(8));
-            coverage.count("bit flipped");
-            return true;
-        } catch (IOException impossible) {
-            throw new IllegalStateException(
-                    "a disk operation failed while the member was down", impossible);
+        List<String> files = disk.files();
+        return !files.isEmpty() && flipBit(disk, files.get(choice.below(files.size())));
+    }
+
+    private boolean flipBit(SimDisk disk, String file) {
+        byte[] bytes = disk.contents(file);
+        if (bytes.length == 0) {
+            return false;
         }
+        disk.flip(file, drawOffset(bytes), choice.below(8));
+        coverage.count("bit flipped");
+        return true;
     }
 }

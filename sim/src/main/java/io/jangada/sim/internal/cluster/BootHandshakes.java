@@ -6,14 +6,16 @@ import io.jangada.node.boot.BootClaim;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.FoundingGuard;
 import io.jangada.node.boot.Ruling;
-import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.disk.SimDisk;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -58,9 +60,7 @@ public final class BootHandshakes implements Extension {
         int hosts = world.hosts().size();
         this.links = new Link[hosts][hosts];
         for (Link[] row : links) {
-            for (int to = 0; to < hosts; to++) {
-                row[to] = new Link();
-            }
+            Arrays.setAll(row, to -> new Link());
         }
     }
 
@@ -87,9 +87,25 @@ public final class BootHandshakes implements Extension {
         round();
     }
 
-    /** Boots a disk that no host runs on. */
-    public BootGuard open(Disk disk, Identity identity) throws IOException {
-        return BootGuard.open(disk, identity, choice::bits, world.eventQueue()::now);
+    /** Boots a disk without faults that no host runs on. */
+    public BootGuard bootSpare(SimDisk disk, Identity identity) {
+        try {
+            return open(disk, identity);
+        } catch (IOException failure) {
+            throw new UncheckedIOException("a disk without faults failed", failure);
+        }
+    }
+
+    /** Boots a spare disk as another incarnation of the member on {@code host}. */
+    public BootGuard bootInPlaceOf(SimHost<?> host, SimDisk disk, long incarnation) {
+        Identity own = identity(host);
+        return bootSpare(
+                disk,
+                Identity.expected(own.clusterId(), host.id, incarnation, own.initialCluster()));
+    }
+
+    private BootGuard open(SimDisk disk, Identity identity) throws IOException {
+        return BootGuard.open(disk, identity, choice::bits, world::now);
     }
 
     @Override
@@ -101,7 +117,7 @@ public final class BootHandshakes implements Extension {
     }
 
     @Override
-    public void onStarted(SimHost<?> host, Member<?> member, MonitoredStateMachine<?> machine) {
+    public void onStarted(SimHost<?> host, Member<?> member) {
         if (host.bootGuard != null && world.shipped) {
             host.bootGuard.founding().begin(member.members().all(), founderWaitNanos());
         }
@@ -109,20 +125,14 @@ public final class BootHandshakes implements Extension {
 
     /** How long a founder keeps trying another founder that it cannot reach. */
     public long founderWaitNanos() {
-        return FOUNDER_WAIT_ELECTION_TIMEOUTS * world.setup().core().electionTimeoutMin();
+        return FOUNDER_WAIT_ELECTION_TIMEOUTS * world.electionTimeout();
     }
 
     /** Passes an event to the host's founding guard, which may write. */
     private void tellFounding(SimHost<?> host, Consumer<FoundingGuard> event) {
         BootGuard guard = host.bootGuard;
         if (guard != null && host.isUp() && world.shipped) {
-            var unused =
-                    write(
-                            host,
-                            () -> {
-                                event.accept(guard.founding());
-                                return true;
-                            });
+            survivesWrite(host, () -> event.accept(guard.founding()));
         }
     }
 
@@ -136,11 +146,7 @@ public final class BootHandshakes implements Extension {
     }
 
     private Boot latestBoot(SimHost<?> host) {
-        Boot boot = boots.get(host.number);
-        if (boot == null) {
-            throw new IllegalStateException(host.id + " has never started");
-        }
-        return boot;
+        return Objects.requireNonNull(boots.get(host.number), "the host has never started");
     }
 
     /** The last claim of {@code from} that {@code by} has accepted. */
@@ -169,13 +175,7 @@ public final class BootHandshakes implements Extension {
         if (inbound != null
                 && world.shipped
                 && inbound.isFirstSharedEntry(frame.message())
-                && write(
-                                to,
-                                () -> {
-                                    inbound.recordPartner();
-                                    return true;
-                                })
-                        == null) {
+                && !survivesWrite(to, inbound::recordPartner)) {
             return false;
         }
         return inbound == null ? link.open : inbound.isMutual();
@@ -201,14 +201,13 @@ public final class BootHandshakes implements Extension {
 
     private void closeAfterKeepAlive(Link link) {
         BootGuard.Connection halfOpen = link.inbound;
-        world.eventQueue()
-                .after(
-                        choice.spread(1, world.setup().core().electionTimeoutMin()),
-                        () -> {
-                            if (halfOpen != null && halfOpen.equals(link.inbound)) {
-                                close(link);
-                            }
-                        });
+        world.after(
+                choice.spread(1, world.electionTimeout()),
+                () -> {
+                    if (halfOpen != null && halfOpen.equals(link.inbound)) {
+                        close(link);
+                    }
+                });
     }
 
     /** Lets each member send a hello to each peer, and schedules the next round. */
@@ -226,7 +225,7 @@ public final class BootHandshakes implements Extension {
                 }
             }
         }
-        world.eventQueue().after(world.setup().core().heartbeat(), this::round);
+        world.after(world.heartbeat(), this::round);
     }
 
     /** Whether a hello from the machine of {@code from} would be answered. */
@@ -244,10 +243,8 @@ public final class BootHandshakes implements Extension {
             return;
         }
         if (guard(to).hasOtherHistory(from.id, caller.partners())) {
-            world.oracle()
-                    .report(
-                            "B2",
-                            "%s took the log of %s for another history".formatted(to.id, from.id));
+            world.report(
+                    "B2", "%s took the log of %s for another history".formatted(to.id, from.id));
         }
         BootClaim claim = caller.claim();
         Ruling ruling = write(to, () -> guard(to).judge(from.id, claim, 0, true));
@@ -263,13 +260,12 @@ public final class BootHandshakes implements Extension {
             return;
         }
         if (ruling instanceof Ruling.Refused(var cause, var readmission, var byLeader)) {
-            world.coverage().count("hello refused: " + cause);
+            world.count("hello refused: " + cause);
             if (!mayBeRefused.test(from.number) && !from.corrupted) {
-                world.oracle()
-                        .report(
-                                "B2",
-                                "%s refused %s as %s, but it runs on its own disk"
-                                        .formatted(to.id, from.id, cause));
+                world.report(
+                        "B2",
+                        "%s refused %s as %s, but it runs on its own disk"
+                                .formatted(to.id, from.id, cause));
             }
         }
         if (!happens(ANSWERS_LOST)) {
@@ -306,6 +302,15 @@ public final class BootHandshakes implements Extension {
         }
     }
 
+    private boolean survivesWrite(SimHost<?> host, Runnable call) {
+        Supplier<Boolean> completes =
+                () -> {
+                    call.run();
+                    return true;
+                };
+        return write(host, completes) != null;
+    }
+
     /** Calls a guard that may write. Returns null if the host went down meanwhile. */
     private <T> @Nullable T write(SimHost<?> host, Supplier<T> call) {
         boolean interrupted = happens(WRITES_INTERRUPTED);
@@ -314,9 +319,9 @@ public final class BootHandshakes implements Extension {
         try {
             return call.get();
         } catch (DiskFaultModel.SimulatedCrash | UncheckedIOException ignored) {
-            world.coverage().count("write of the boots cut off");
+            world.count("write of the boots cut off");
             host.diskFaults.clearFaulted();
-            host.crashAndRestart(choice.happens(0.5), world.setup().core().heartbeat());
+            host.crashAndRestart(choice.happens(0.5), world.heartbeat());
             return null;
         } finally {
             host.diskFaults.endRecovery();

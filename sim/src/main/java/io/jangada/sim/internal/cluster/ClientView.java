@@ -1,5 +1,7 @@
 package io.jangada.sim.internal.cluster;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.jangada.client.retry.Failure;
 import io.jangada.node.Member;
 import io.jangada.node.Outcome;
@@ -37,12 +39,12 @@ final class ClientView<R> implements Cluster<R> {
 
     @Override
     public long now() {
-        return world.eventQueue().now();
+        return world.now();
     }
 
     @Override
     public void after(long nanos, Runnable work) {
-        world.eventQueue().after(nanos, work);
+        world.after(nanos, work);
     }
 
     @Override
@@ -52,42 +54,22 @@ final class ClientView<R> implements Cluster<R> {
 
     @Override
     public void propose(int number, Bytes command, Consumer<Answer<Outcome.Applied<R>>> done) {
-        ClientCall<Outcome.Applied<R>> call = new ClientCall<>(world.hosts().get(number), done);
-        call.send(member ->
-                whenComplete(
-                        member.propose(command),
-                        outcome -> {
-                            switch (outcome) {
-                                case Outcome.Applied<R> applied ->
-                                        call.answer(new Answer.Got<>(applied));
-                                case Outcome.Refused<R>(var why) -> call.refuse(why);
-                            }
-                        }));
+        send(number, member -> member.propose(command), this::toAnswer, done);
     }
 
     @Override
     public <T> void read(int number, Function<StateMachine<R>, T> look, Consumer<Answer<T>> done) {
-        SimHost<R> host = world.hosts().get(number);
-        ClientCall<T> call = new ClientCall<>(host, done);
-        call.send(member ->
-                whenComplete(
-                        member.read(mode()),
-                        outcome -> {
-                            switch (outcome) {
-                                case ReadOutcome.Ready ignored ->
-                                        call.answer(new Answer.Got<>(look.apply(host.machine())));
-                                case ReadOutcome.Refused(var why) -> call.refuse(why);
-                            }
-                        }));
+        Function<ReadOutcome, Answer<T>> toAnswer =
+                outcome ->
+                        outcome instanceof ReadOutcome.Refused refused
+                                ? refusal(refused.why())
+                                : lookAt(number, look);
+        send(number, member -> member.read(mode()), toAnswer, done);
     }
 
     @Override
     public void submit(int number, Bytes command, Consumer<Answer<Outcome<R>>> done) {
-        ClientCall<Outcome<R>> call = new ClientCall<>(world.hosts().get(number), done);
-        call.send(member ->
-                whenComplete(
-                        member.propose(command),
-                        outcome -> call.answer(new Answer.Got<>(outcome))));
+        call(number, member -> member.propose(command), done);
     }
 
     @Override
@@ -95,28 +77,23 @@ final class ClientView<R> implements Cluster<R> {
             int number,
             Function<Member<R>, CompletableFuture<T>> request,
             Consumer<Answer<T>> done) {
-        ClientCall<T> call = new ClientCall<>(world.hosts().get(number), done);
-        call.send(member ->
-                whenComplete(
-                        request.apply(member), outcome -> call.answer(new Answer.Got<>(outcome))));
+        send(number, request, Answer.Got::new, done);
     }
 
     @Override
     public <T> void readLocal(
             int number, Function<StateMachine<R>, T> look, Consumer<Answer<T>> done) {
-        SimHost<R> host = world.hosts().get(number);
-        ClientCall<T> call = new ClientCall<>(host, done);
-        call.send(ignored -> call.answer(new Answer.Got<>(look.apply(host.machine()))));
+        send(number, member -> completedFuture(lookAt(number, look)), answer -> answer, done);
     }
 
     @Override
     public void count(String what) {
-        world.coverage().count(what);
+        world.count(what);
     }
 
     @Override
     public void report(String invariant, String sentence) {
-        world.oracle().report(invariant, sentence);
+        world.report(invariant, sentence);
     }
 
     private ReadMode mode() {
@@ -124,75 +101,60 @@ final class ClientView<R> implements Cluster<R> {
         return world.clientsUseLeases() && reads % 2 == 0 ? ReadMode.LEASE : ReadMode.READ_INDEX;
     }
 
-    private <T> void whenComplete(CompletableFuture<T> answer, Consumer<T> take) {
-        var unused =
-                answer.thenAccept(take)
-                        .exceptionally(thrown -> {
-                            world.oracle().report("I23", "a response callback threw " + thrown);
-                            return null;
-                        });
+    private <T> Answer<T> lookAt(int number, Function<StateMachine<R>, T> look) {
+        return new Answer.Got<>(look.apply(world.hosts().get(number).monitor().machine()));
     }
 
-    /** One client request to one member, with the network delay in both directions. */
-    private final class ClientCall<T> {
-        private final SimHost<R> host;
-        private final Consumer<Answer<T>> done;
-        private final Runnable onCrash = this::failOnCrash;
-        private boolean ended;
+    private Answer<Outcome.Applied<R>> toAnswer(Outcome<R> outcome) {
+        return switch (outcome) {
+            case Outcome.Applied<R> applied -> new Answer.Got<>(applied);
+            case Outcome.Refused<R>(var why) -> refusal(why);
+        };
+    }
 
-        ClientCall(SimHost<R> host, Consumer<Answer<T>> done) {
-            this.host = host;
-            this.done = done;
-        }
+    /**
+     * Maps a rejection to the failure that the server would give a client: permanent, or retryable
+     * on another member.
+     */
+    private static <T> Answer<T> refusal(Reason why) {
+        return new Answer.Failed<>(
+                switch (why) {
+                    case TOO_LARGE -> Failure.REFUSED;
+                    case BEHIND -> Failure.NOT_SENT;
+                    case BUSY, NO_SPACE, NO_LEADER, TIMED_OUT, STOPPED -> Failure.UNAVAILABLE;
+                });
+    }
 
-        void send(Consumer<Member<R>> work) {
-            world.eventQueue()
-                    .after(
-                            callRandom.spread(CALL_LATENCY_MIN_NANOS, CALL_LATENCY_MAX_NANOS),
-                            () -> {
-                                Member<R> member = host.member();
-                                if (member == null || !world.oracle().isMember(host.id)) {
-                                    respond(new Answer.Failed<>(Failure.NOT_SENT));
-                                } else {
-                                    host.calls.add(onCrash);
-                                    work.accept(member);
+    /** Makes one request of one member, with the network delay in both directions. */
+    private <O, T> void send(
+            int number,
+            Function<Member<R>, CompletableFuture<O>> request,
+            Function<O, Answer<T>> toAnswer,
+            Consumer<Answer<T>> done) {
+        SimHost<R> host = world.hosts().get(number);
+        Consumer<Answer<T>> respond = answer -> afterLatency(() -> done.accept(answer));
+        Runnable onCrash = () -> respond.accept(new Answer.Failed<>(Failure.UNAVAILABLE));
+        afterLatency(() -> {
+            Member<R> member = host.member();
+            if (member == null || !world.oracle().isMember(host.id)) {
+                respond.accept(new Answer.Failed<>(Failure.NOT_SENT));
+                return;
+            }
+            host.calls.add(onCrash);
+            var unused =
+                    request.apply(member)
+                            .thenApply(toAnswer)
+                            .whenComplete((answer, thrown) -> {
+                                if (thrown != null) {
+                                    world.report("I23", "a response callback threw " + thrown);
+                                } else if (host.calls.remove(onCrash)) {
+                                    respond.accept(answer);
                                 }
                             });
-        }
+        });
+    }
 
-        void answer(Answer<T> answer) {
-            if (host.calls.remove(onCrash)) {
-                respond(answer);
-            }
-        }
-
-        /**
-         * Maps a rejection to the failure that the server would give a client: permanent, or
-         * retryable on another member.
-         */
-        void refuse(Reason why) {
-            answer(
-                    new Answer.Failed<>(
-                            switch (why) {
-                                case TOO_LARGE -> Failure.REFUSED;
-                                case BEHIND -> Failure.NOT_SENT;
-                                case BUSY, NO_SPACE, NO_LEADER, TIMED_OUT, STOPPED ->
-                                        Failure.UNAVAILABLE;
-                            }));
-        }
-
-        private void failOnCrash() {
-            respond(new Answer.Failed<>(Failure.UNAVAILABLE));
-        }
-
-        private void respond(Answer<T> answer) {
-            if (!ended) {
-                ended = true;
-                world.eventQueue()
-                        .after(
-                                callRandom.spread(CALL_LATENCY_MIN_NANOS, CALL_LATENCY_MAX_NANOS),
-                                () -> done.accept(answer));
-            }
-        }
+    private void afterLatency(Runnable work) {
+        world.after(callRandom.spread(CALL_LATENCY_MIN_NANOS, CALL_LATENCY_MAX_NANOS), work);
     }
 }

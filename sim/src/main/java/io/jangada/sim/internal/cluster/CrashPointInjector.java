@@ -24,7 +24,7 @@ final class CrashPointInjector {
     private final Runnable crashSoon;
     private Trouble.@Nullable CrashInside armed;
     private Trouble.@Nullable CrashInside last;
-    private @Nullable SnapshotTransferFault transferFault;
+    @Nullable SnapshotTransferFault transferFault;
     private int operationsLeft;
 
     /** For each coming start, the number of disk operations after which it is interrupted. */
@@ -75,10 +75,6 @@ final class CrashPointInjector {
         interruptingRecovery = false;
     }
 
-    void setTransferFault(@Nullable SnapshotTransferFault fault) {
-        transferFault = fault;
-    }
-
     /** Returns whether the last armed crash is a power cut. */
     boolean isPowerCut() {
         return last == null || last.power();
@@ -100,8 +96,8 @@ final class CrashPointInjector {
     /** Called when recovery has finished without interruption. */
     void endRecovery() {
         if (interruptingRecovery) {
-            startInterruptions
-                    .clear(); // recovery finished, so the next start follows a different crash
+            // Recovery finished, so the next start follows a different crash.
+            startInterruptions.clear();
         }
         interruptingRecovery = false;
         lastStartInterrupted = false;
@@ -217,9 +213,8 @@ final class CrashPointInjector {
                             ? null
                             : fromPeer ? Activity.RECEPTION : Activity.IMAGE;
         } else if (file.equals("identity") && noWritesYet) {
-            currentActivity =
-                    Activity.COMPACTION; // otherwise this write follows the creation of a segment
-            // in the same run
+            // Any later write of it follows the creation of a segment in the same run.
+            currentActivity = Activity.COMPACTION;
         }
         return currentActivity;
     }

@@ -32,23 +32,21 @@ final class CrashRecoveryCheck {
     private final long intervalMaxNanos;
     private long nextCheckAt;
 
-    /**
-     * @param nanos the length of the fault phase
-     */
-    CrashRecoveryCheck(SimWorld<?> world, Choice choice, long nanos) {
+    CrashRecoveryCheck(SimWorld<?> world) {
         this.world = world;
-        this.choice = choice;
-        this.intervalMaxNanos = Math.max(INTERVAL_MAX_NANOS, nanos / CHECKS_PER_RUN);
+        this.choice = world.choice("endurance");
+        this.intervalMaxNanos =
+                Math.max(INTERVAL_MAX_NANOS, world.setup().troubled() / CHECKS_PER_RUN);
     }
 
     void checkWorstPowerCut(SimHost<?> host, List<Output> outputs) {
-        if (world.eventQueue().now() < nextCheckAt
+        if (world.now() < nextCheckAt
                 || host.corrupted
                 || outputs.stream().noneMatch(CrashRecoveryCheck::isAcknowledgement)) {
             return;
         }
-        nextCheckAt = world.eventQueue().now() + choice.between(0, intervalMaxNanos);
-        world.coverage().count("worst cut of power looked at");
+        nextCheckAt = world.now() + choice.between(0, intervalMaxNanos);
+        world.count("worst cut of power looked at");
         switch (host.open(host.disk.worst())) {
             case Opening.Recovered recovered ->
                     world.oracle()
@@ -58,12 +56,8 @@ final class CrashRecoveryCheck {
                                     recovered.prevTerm(),
                                     recovered.log());
             case Opening.Refused(String reason) ->
-                    world.oracle()
-                            .report(
-                                    "I9",
-                                    host.id
-                                            + " would not restart after a power cut now: "
-                                            + reason);
+                    world.report(
+                            "I9", host.id + " would not restart after a power cut now: " + reason);
         }
     }
 
@@ -81,15 +75,14 @@ final class CrashRecoveryCheck {
         if (!choice.happens(STARTS_SAMPLED)) {
             return;
         }
-        world.coverage().count("start compared with one that is cut off");
+        world.count("start compared with one that is cut off");
         Opening direct = host.open(host.disk.copy());
         Opening afterInterruption = host.open(interruptedCopy(host));
         if (!isSameState(direct, afterInterruption)) {
-            world.oracle()
-                    .report(
-                            "I21",
-                            "%s recovers %s directly, but %s after an interrupted recovery"
-                                    .formatted(host.id, direct, afterInterruption));
+            world.report(
+                    "I21",
+                    "%s recovers %s directly, but %s after an interrupted recovery"
+                            .formatted(host.id, direct, afterInterruption));
         }
     }
 
@@ -106,7 +99,7 @@ final class CrashRecoveryCheck {
         try {
             host.open(failing);
         } catch (DiskFaultModel.SimulatedCrash lost) {
-            world.coverage().count("start apart cut off");
+            world.count("start apart cut off");
         }
         left[0] = -1;
         failing.killed();

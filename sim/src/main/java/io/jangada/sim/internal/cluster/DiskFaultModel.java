@@ -15,7 +15,7 @@ import java.util.List;
  * The fault model of one host's disk: its latency, whether it is full, and which operations fail
  * next.
  */
-final class DiskFaultModel implements SimDisk.Faults {
+public final class DiskFaultModel implements SimDisk.Faults {
     /** Thrown out of a disk operation to simulate a crash or a power cut at that point. */
     static final class SimulatedCrash extends Error {
         private static final long serialVersionUID = 1;
@@ -110,19 +110,19 @@ final class DiskFaultModel implements SimDisk.Faults {
         crashPoints.beforeOperation(kind, file);
         if (countAndCheckNumberedFault(kind)) {
             recordFault();
-            world.coverage().count("disk fails at a number");
+            world.count("disk fails at a number");
             return SimDisk.Fault.IO_ERROR;
         }
         Trouble.DiskFault due = takeDueFault(kind, file);
         if (due != null) {
             recordFault();
-            world.coverage().count("took effect DiskFault");
-            world.coverage().count("disk " + due.fault() + " at " + kind);
+            world.count("took effect DiskFault");
+            world.count("disk " + due.fault() + " at " + kind);
             return due.fault();
         }
-        if (kind == SimDisk.Kind.CREATE && fullUntil > world.eventQueue().now()) {
+        if (kind == SimDisk.Kind.CREATE && fullUntil > world.now()) {
             recordFault();
-            world.coverage().count("took effect FullDisk");
+            world.count("took effect FullDisk");
             return SimDisk.Fault.NO_SPACE;
         }
         return SimDisk.Fault.NONE;
@@ -130,7 +130,7 @@ final class DiskFaultModel implements SimDisk.Faults {
 
     private void recordFault() {
         faulted = true;
-        faultInjectedAt = world.eventQueue().now();
+        faultInjectedAt = world.now();
         faultReportedAt = Math.max(faultReportedAt, faultInjectedAt);
     }
 
@@ -169,7 +169,7 @@ final class DiskFaultModel implements SimDisk.Faults {
     @Override
     public long latency(SimDisk.Kind kind, String file, long bytes) {
         long latencyNanos = drawLatencyNanos();
-        if (faultInjectedAt == world.eventQueue().now()) {
+        if (faultInjectedAt == world.now()) {
             // A failed write is reported when it completes, which can be after other operations.
             faultReportedAt = Math.max(faultReportedAt, faultInjectedAt + latencyNanos);
         }
@@ -179,19 +179,16 @@ final class DiskFaultModel implements SimDisk.Faults {
     private long drawLatencyNanos() {
         Setup.Pace pace = world.setup().pace();
         double nanos = (double) choice.spread(pace.diskMin(), pace.diskMax());
-        if (slowUntil > world.eventQueue().now()) {
-            world.coverage().count("took effect SlowDisk");
+        if (slowUntil > world.now()) {
+            world.count("took effect SlowDisk");
             // A stalled operation completes as soon as the slowdown ends.
-            return (long)
-                    Math.min(
-                            nanos * slowdown,
-                            (double) (slowUntil - world.eventQueue().now()) + nanos);
+            return (long) Math.min(nanos * slowdown, (double) (slowUntil - world.now()) + nanos);
         }
         return (long) nanos;
     }
 
     /** Returns whether the operation reports success despite the fault. */
-    static boolean isSilent(Trouble.DiskFault fault) {
+    public static boolean isSilent(Trouble.DiskFault fault) {
         return switch (fault.fault()) {
             case LOST, MISDIRECTED, STALE -> true;
             case NONE, IO_ERROR, NO_SPACE, SHORT, UNREADABLE -> false;

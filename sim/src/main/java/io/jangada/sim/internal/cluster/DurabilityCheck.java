@@ -15,7 +15,6 @@ import io.jangada.raft.Raft;
 import io.jangada.raft.Standing;
 import io.jangada.sim.world.DurableCase;
 
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 
@@ -202,12 +201,14 @@ public final class DurabilityCheck {
     }
 
     /** Called after each step of the member's core. */
-    public void onStep(Raft raft, Input input, List<Output> outputs) {
-        if (input instanceof Input.SnapshotReceived(var snapshot) && mayHaveDownloaded(raft)) {
+    public void onStep(CoreStep step) {
+        Raft raft = step.raft();
+        if (step.input() instanceof Input.SnapshotReceived(var snapshot)
+                && mayHaveDownloaded(raft)) {
             downloaded = true;
             fullSnapshotIndex = Math.max(fullSnapshotIndex, snapshot.lastIncludedIndex());
         }
-        for (Output output : outputs) {
+        for (Output output : step.outputs()) {
             followerNeedsSnapshot |=
                     output instanceof Output.Send send
                             && send.message() instanceof Message.InstallSnapshot;
@@ -261,11 +262,11 @@ public final class DurabilityCheck {
     }
 
     void count(DurableCase reached) {
-        world.coverage().count(reached.label());
+        world.count(reached.label());
     }
 
     @SuppressWarnings("AnnotateFormatMethod") // The annotation is not on the class path.
     private void report(String invariant, String format, Object... values) {
-        world.oracle().report(invariant, host.id + " " + format.formatted(values));
+        world.report(invariant, host.id + " " + format.formatted(values));
     }
 }

@@ -4,10 +4,12 @@ import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Member;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.world.DurableCase;
+import io.jangada.sim.world.HostProcess;
 import io.jangada.sim.world.MachineStorage;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -32,13 +34,12 @@ public final class DurableHost<R> implements MachineStorage.Host {
     public DurableHost(
             SimWorld<R> world,
             SimHost<R> host,
-            Choice choice,
-            DurabilityCheck check,
+            NavigableMap<Long, Long> states,
             Function<MachineStorage.Host, MachineStorage<R>> storage) {
         this.world = world;
         this.host = host;
-        this.choice = choice;
-        this.check = check;
+        this.choice = world.choice("machine storage", host.number);
+        this.check = new DurabilityCheck(world, host, states);
         this.damage = new StoreDamage(host.number);
         this.flushDelayNanos = choice.spread(10 * FLUSH_DELAY_MIN_NANOS, FLUSH_DELAY_MAX_NANOS);
         this.storage = storage.apply(this);
@@ -64,9 +65,7 @@ public final class DurableHost<R> implements MachineStorage.Host {
 
     @Override
     public void crashPoint(DurableCase reached) {
-        if (host.isUp()
-                && world.eventQueue().now() < world.setup().troubled()
-                && choice.happens(CRASH_AT_POINT)) {
+        if (host.isUp() && world.isFaultPhase() && choice.happens(CRASH_AT_POINT)) {
             world.trace("!", host.id, reached.label());
             check.count(reached);
             throw new DiskFaultModel.SimulatedCrash();
@@ -79,7 +78,7 @@ public final class DurableHost<R> implements MachineStorage.Host {
         try {
             return machine.open();
         } catch (RuntimeException thrown) {
-            world.oracle().report("I21", host.id + " cannot open its intact state: " + thrown);
+            world.report("I21", host.id + " cannot open its intact state: " + thrown);
             return Position.NONE;
         }
     }
@@ -89,7 +88,7 @@ public final class DurableHost<R> implements MachineStorage.Host {
     }
 
     void onStarted(Member<R> member) {
-        storage.onStarted(new SimProcess<>(world, host, member));
+        storage.onStarted(new HostProcess<>(world, host, member));
     }
 
     public boolean discardsOwnState() {
@@ -97,13 +96,12 @@ public final class DurableHost<R> implements MachineStorage.Host {
     }
 
     public void scheduleFlush() {
-        world.eventQueue()
-                .after(
-                        choice.between(FLUSH_DELAY_MIN_NANOS, flushDelayNanos),
-                        () -> {
-                            storage.completeFlushes();
-                            scheduleFlush();
-                        });
+        world.after(
+                choice.between(FLUSH_DELAY_MIN_NANOS, flushDelayNanos),
+                () -> {
+                    storage.completeFlushes();
+                    scheduleFlush();
+                });
     }
 
     void crash(boolean powerCut) {
@@ -123,7 +121,6 @@ public final class DurableHost<R> implements MachineStorage.Host {
         world.trace("!", host.id, "loses the state of its state machine");
         host.crash();
         discardState();
-        world.eventQueue()
-                .after(choice.between(1, world.setup().core().electionTimeoutMin()), host::start);
+        world.after(choice.between(1, world.electionTimeout()), host::start);
     }
 }

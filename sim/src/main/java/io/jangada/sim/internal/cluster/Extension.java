@@ -4,16 +4,11 @@ import io.jangada.node.Frame;
 import io.jangada.node.Member;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Opening;
-import io.jangada.node.storage.Payload;
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
-import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
 import io.jangada.sim.world.Features;
 import io.jangada.sim.world.World;
 
 import java.io.IOException;
-import java.util.List;
 
 /**
  * A part of a run beside its hosts and its scene's faults: an operator, an accident, a handshake or
@@ -33,15 +28,10 @@ public interface Extension {
     default void onRecovered(SimHost<?> host, Opening.Recovered recovered) {}
 
     /** Called after the member is assembled, before any of its parts runs. */
-    default void onStarted(SimHost<?> host, Member<?> member, MonitoredStateMachine<?> machine) {}
+    default void onStarted(SimHost<?> host, Member<?> member) {}
 
     /** Called after each step of a member's core. */
-    default void onStep(
-            SimHost<?> host,
-            Raft raft,
-            Input input,
-            List<Payload> payloads,
-            List<Output> outputs) {}
+    default void onStep(SimHost<?> host, CoreStep step) {}
 
     /** Called after each turn of any part of a member. */
     default void onAgentRun(SimHost<?> host) {}

@@ -2,11 +2,8 @@ package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.Member;
-import io.jangada.node.ReadMode;
 import io.jangada.raft.Members;
 import io.jangada.sim.world.Trouble;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +33,7 @@ final class FaultInjector<R> {
     /** Called when a member becomes the leader. */
     void onLeaderElected() {
         for (Trouble.Elected each : waiting) {
-            world.eventQueue().after(each.later(), () -> inject(each.then()));
+            world.after(each.later(), () -> inject(each.then()));
         }
         waiting.clear();
     }
@@ -56,13 +53,13 @@ final class FaultInjector<R> {
 
     void inject(Trouble fault) {
         world.trace("!", fault);
-        world.coverage().count("injected " + fault.getClass().getSimpleName());
+        world.count("injected " + fault.getClass().getSimpleName());
         if (fault.at() < busyUntil) {
-            world.coverage().count("overlapped " + fault.getClass().getSimpleName());
+            world.count("overlapped " + fault.getClass().getSimpleName());
         }
         busyUntil = Math.max(busyUntil, fault.until());
         if (apply(fault)) {
-            world.coverage().count("took effect " + fault.getClass().getSimpleName());
+            world.count("took effect " + fault.getClass().getSimpleName());
         }
     }
 
@@ -71,17 +68,18 @@ final class FaultInjector<R> {
      * disk is used, and is counted then.
      */
     private boolean apply(Trouble fault) {
-        long now = world.eventQueue().now();
+        long now = world.now();
         return switch (fault) {
             case Trouble.Crash(var at, int member, long down) -> {
                 boolean up = host(member).isUp();
-                restartAfter(down, host(member));
+                world.after(down, host(member)::start);
                 host(member).crash();
                 yield up;
             }
             case Trouble.PowerCut cut -> powerCut(cut);
             case Trouble.CutOffStart(var at, int member, int operations) -> {
-                cutOffStart(host(member), operations);
+                host(member).interruptStartAfter = operations;
+                host(member).crashAndRestart(true, world.heartbeat());
                 yield true;
             }
             case Trouble.CrashInside crash -> {
@@ -107,36 +105,55 @@ final class FaultInjector<R> {
                 host(member).clock.jump(now, by);
                 yield host(member).isUp();
             }
-            case Trouble.Cut ignored -> injectNetworkFault(fault, now);
-            case Trouble.Clog ignored -> injectNetworkFault(fault, now);
-            case Trouble.Reset ignored -> injectNetworkFault(fault, now);
-            case Trouble.Storm ignored -> injectNetworkFault(fault, now);
-            case Trouble.SlowDisk ignored -> injectDiskFault(fault, now);
-            case Trouble.DiskFault ignored -> injectDiskFault(fault, now);
-            case Trouble.NthFault ignored -> injectDiskFault(fault, now);
-            case Trouble.FullDisk ignored -> injectDiskFault(fault, now);
-            case Trouble.Rot(var at, int member) -> {
-                SimHost<R> host = host(member);
-                host.corruptOnNextStart = true;
-                host.crash();
-                restartAfter(world.setup().core().electionTimeoutMin(), host);
+            case Trouble.Cut cut -> {
+                cut.links().forEach(link -> cut(host(link.from()), host(link.to()), cut.length()));
+                yield !cut.links().isEmpty();
+            }
+            case Trouble.Clog(var at, long length, int one, int other) -> {
+                world.network().clog(one - 1, other - 1, now + length);
+                yield host(one).isUp() && host(other).isUp();
+            }
+            case Trouble.Reset(var at, int one, int other) -> {
+                world.network().reset(host(one), host(other));
+                yield host(one).isUp() && host(other).isUp();
+            }
+            case Trouble.Storm storm -> {
+                world.network().storm(storm);
                 yield true;
             }
-            case Trouble.Transfer(var at, int member) -> transfer(member);
+            case Trouble.SlowDisk(var at, long length, int member, double times) -> {
+                host(member).diskFaults.slowDown(times, now + length);
+                yield false;
+            }
+            case Trouble.DiskFault diskFault -> {
+                host(diskFault.member()).corrupted |= DiskFaultModel.isSilent(diskFault);
+                host(diskFault.member()).diskFaults.add(diskFault);
+                yield false;
+            }
+            case Trouble.NthFault nth -> {
+                host(nth.member()).diskFaults.add(nth);
+                yield false;
+            }
+            case Trouble.FullDisk(var at, long length, int member) -> {
+                host(member).diskFaults.setFullUntil(now + length);
+                yield false;
+            }
+            case Trouble.Rot(var at, int member) -> {
+                host(member).corruptOnNextStart = true;
+                host(member).crashAndRestart(false, world.electionTimeout());
+                yield true;
+            }
+            case Trouble.Transfer(var at, int member) -> {
+                world.leadingHosts().forEach(leader -> leader.transferLeadership(host(member)));
+                yield !world.leadingHosts().isEmpty();
+            }
             case Trouble.Change change -> change(change);
-            case Trouble.Read(var at, int member) -> read(host(member).member());
+            case Trouble.Read(var at, int member) -> {
+                host(member).readByLease();
+                yield host(member).isUp();
+            }
             case Trouble.Elected elected -> waiting.add(elected);
         };
-    }
-
-    private void restartAfter(long down, SimHost<R> host) {
-        world.eventQueue().after(down, host::start);
-    }
-
-    private void cutOffStart(SimHost<R> host, int operations) {
-        host.interruptStartAfter = operations;
-        host.powerCut();
-        restartAfter(world.setup().core().heartbeat(), host);
     }
 
     private boolean powerCut(Trouble.PowerCut cut) {
@@ -149,76 +166,24 @@ final class FaultInjector<R> {
     /** Cuts the power as soon as one of the disks has pending writes, or after the last poll. */
     private void powerCut(List<SimHost<R>> hosts, long down, int pollsLeft) {
         if (pollsLeft > 0 && hosts.stream().noneMatch(SimHost::hasPendingWrites)) {
-            world.eventQueue().after(POLL_NANOS, () -> powerCut(hosts, down, pollsLeft - 1));
+            world.after(POLL_NANOS, () -> powerCut(hosts, down, pollsLeft - 1));
             return;
         }
-        for (SimHost<R> host : hosts) {
-            host.powerCut();
-            restartAfter(down, host);
-        }
+        hosts.forEach(host -> host.crashAndRestart(true, down));
         if (hosts.size() == world.hosts().size()) {
-            world.eventQueue().after(down + LEADER_DEADLINE_NANOS, this::countLeaderAfterPowerCut);
+            world.after(down + LEADER_DEADLINE_NANOS, this::countLeaderAfterPowerCut);
         }
     }
 
-    /** Returns false: a disk fault takes effect only when the member next uses its disk. */
-    private boolean injectDiskFault(Trouble fault, long now) {
-        switch (fault) {
-            case Trouble.SlowDisk(var at, long length, int member, double times) ->
-                    host(member).diskFaults.slowDown(times, now + length);
-            case Trouble.DiskFault diskFault -> {
-                host(diskFault.member()).corrupted |= DiskFaultModel.isSilent(diskFault);
-                host(diskFault.member()).diskFaults.add(diskFault);
-            }
-            case Trouble.NthFault nth -> host(nth.member()).diskFaults.add(nth);
-            case Trouble.FullDisk(var at, long length, int member) ->
-                    host(member).diskFaults.setFullUntil(now + length);
-            default -> throw new IllegalArgumentException(fault + " is not a disk fault");
-        }
-        return false;
-    }
-
-    private boolean injectNetworkFault(Trouble fault, long now) {
-        SimNetwork network = world.network();
-        return switch (fault) {
-            case Trouble.Cut cut -> {
-                for (Trouble.Link link : cut.links()) {
-                    network.cut(
-                            host(link.from()).number, host(link.to()).number, now + cut.length());
-                    world.onCut(host(link.from()), host(link.to()));
-                }
-                yield !cut.links().isEmpty();
-            }
-            case Trouble.Clog(var at, long length, int one, int other) -> {
-                network.clog(one - 1, other - 1, now + length);
-                yield host(one).isUp() && host(other).isUp();
-            }
-            case Trouble.Reset(var at, int one, int other) -> {
-                network.reset(one - 1, other - 1);
-                host(one).connectionLost(host(other).id);
-                host(other).connectionLost(host(one).id);
-                yield host(one).isUp() && host(other).isUp();
-            }
-            case Trouble.Storm(
-                            var at,
-                            long length,
-                            double loss,
-                            double duplicates,
-                            double delays) -> {
-                network.storm(loss, duplicates, delays, now + length);
-                yield true;
-            }
-            default -> throw new IllegalArgumentException(fault + " is not a network fault");
-        };
+    private void cut(SimHost<R> from, SimHost<R> to, long nanos) {
+        world.network().cut(from.number, to.number, world.now() + nanos);
+        world.extensions.forEach(each -> each.onCut(from, to));
     }
 
     private void countLeaderAfterPowerCut() {
         boolean hasLeader = world.hosts().stream().anyMatch(SimHost::isLeader);
-        world.coverage()
-                .count(
-                        hasLeader
-                                ? "led 5 s after all lost power"
-                                : "not led 5 s after all lost power");
+        world.count(
+                hasLeader ? "led 5 s after all lost power" : "not led 5 s after all lost power");
     }
 
     private boolean change(Trouble.Change change) {
@@ -228,15 +193,15 @@ final class FaultInjector<R> {
         }
         Members now = target.members();
         Members next = MembershipChangePlanner.change(now, change, world.hosts().size());
-        if (next == null || !world.admitChange(next)) {
+        if (next == null || !world.extensions.stream().allMatch(each -> each.admitChange(next))) {
             return false;
         }
-        world.coverage().count("change " + change.what());
+        world.count("change " + change.what());
         var unused =
                 target.changeMembers(now, next)
                         .thenAccept(outcome -> {
                             world.trace("!", change.what(), "ends", outcome);
-                            world.coverage().count("change ends " + name(outcome));
+                            world.count("change ends " + name(outcome));
                         });
         return true;
     }
@@ -247,24 +212,5 @@ final class FaultInjector<R> {
             case ChangeOutcome.Refused(var why) -> "refused " + why;
             case ChangeOutcome.Unknown(var why) -> "unknown " + why;
         };
-    }
-
-    private static boolean read(@Nullable Member<?> target) {
-        if (target != null) {
-            var unused = target.read(ReadMode.LEASE);
-        }
-        return target != null;
-    }
-
-    private boolean transfer(int member) {
-        boolean requested = false;
-        for (SimHost<R> host : world.hosts()) {
-            var running = host.member();
-            if (running != null && host.isLeader()) {
-                var unused = running.transferLeadership(host(member).id);
-                requested = true;
-            }
-        }
-        return requested;
     }
 }

@@ -5,8 +5,6 @@ import io.jangada.node.PeerHandshake;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -28,7 +26,7 @@ public final class HandshakeSimulation implements Extension {
     static final class Endpoint {
         private final ServerId id;
         private final long incarnation;
-        private final PeerHandshake handshake;
+        final PeerHandshake handshake;
         private final Map<ServerId, Long> remembered;
         private final TreeSet<ServerId> peers;
 
@@ -50,14 +48,6 @@ public final class HandshakeSimulation implements Extension {
                 peers.addAll(latest.all());
                 peers.remove(id);
             }
-        }
-
-        void committed(long index, boolean settled) {
-            handshake.updateCommitted(index, settled);
-        }
-
-        void leader(@Nullable ServerId leader) {
-            handshake.updateLeader(leader);
         }
     }
 
@@ -106,22 +96,20 @@ public final class HandshakeSimulation implements Extension {
                 helloFromEmptyDirectory(endpoint);
             }
         }
-        world.eventQueue()
-                .after(HEARTBEATS_PER_ROUND * world.setup().core().heartbeat(), this::round);
+        world.after(HEARTBEATS_PER_ROUND * world.heartbeat(), this::round);
     }
 
     /** Checks a call of {@link io.jangada.node.Stop#removed}. The host keeps running. */
     void endedAsRemoved(ServerId id, String why) {
         world.trace(id, "ends:", why);
-        world.coverage().count("member ended as removed");
+        world.count("member ended as removed");
         if (!world.oracle().wasRemoved(id)) {
-            world.oracle()
-                    .report(
-                            "H1",
-                            id
-                                    + " stopped as removed, but no committed configuration removed"
-                                    + " it: "
-                                    + why);
+            world.report(
+                    "H1",
+                    id
+                            + " stopped as removed, but no committed configuration removed"
+                            + " it: "
+                            + why);
         }
     }
 
@@ -135,12 +123,12 @@ public final class HandshakeSimulation implements Extension {
     }
 
     private void hello(Endpoint from, ServerId to) {
-        Endpoint peer = host(to).isUp() ? started.get(to) : wiped.get(to);
-        Member<?> member = host(from.id).member();
+        Endpoint peer = world.host(to).isUp() ? started.get(to) : wiped.get(to);
+        Member<?> member = world.host(from.id).member();
         if (peer == null || member == null || !isConnected(from.id, to)) {
             return;
         }
-        switch (refusesAsRemoved(host(to), from.id)
+        switch (refusesAsRemoved(world.host(to), from.id)
                 ? PeerHandshake.Verdict.REMOVED
                 : answer(peer, from)) {
             case MEMBER -> peer.remembered.put(from.id, from.incarnation);
@@ -151,11 +139,10 @@ public final class HandshakeSimulation implements Extension {
                 }
             }
             case OTHER_INCARNATION ->
-                    world.oracle()
-                            .report(
-                                    "H2",
-                                    "%s rejected %s, which is running on its own disk"
-                                            .formatted(to, from.id));
+                    world.report(
+                            "H2",
+                            "%s rejected %s, which is running on its own disk"
+                                    .formatted(to, from.id));
         }
     }
 
@@ -167,25 +154,25 @@ public final class HandshakeSimulation implements Extension {
         Endpoint empty = wiped.computeIfAbsent(original.id, ignored -> emptied(original));
         boolean leadsItself = first.equals(Members.of(empty.id));
         if (leadsItself) {
-            empty.committed(empty.handshake.commitIndex() + WIPED_FOUNDER_ENTRIES, true);
+            empty.handshake.updateCommitted(
+                    empty.handshake.commitIndex() + WIPED_FOUNDER_ENTRIES, true);
         }
         for (Endpoint peer : started.values()) {
-            if (!host(peer.id).isUp()
+            if (!world.host(peer.id).isUp()
                     || !peer.remembered.containsKey(empty.id)
                     || !isConnected(empty.id, peer.id)) {
                 continue;
             }
-            if (!leadsItself && host(peer.id).isLeader()) {
-                empty.leader(peer.id);
+            if (!leadsItself && world.host(peer.id).isLeader()) {
+                empty.handshake.updateLeader(peer.id);
             }
             if (answer(peer, empty) != PeerHandshake.Verdict.OTHER_INCARNATION) {
-                world.oracle()
-                        .report(
-                                "H2",
-                                "%s accepted %s, which came back with an empty disk"
-                                        .formatted(peer.id, empty.id));
+                world.report(
+                        "H2",
+                        "%s accepted %s, which came back with an empty disk"
+                                .formatted(peer.id, empty.id));
             } else if (empty.handshake.onIncarnationRefused(peer.id)) {
-                world.coverage().count("member with an empty disk stopped");
+                world.count("member with an empty disk stopped");
             }
         }
     }
@@ -204,12 +191,8 @@ public final class HandshakeSimulation implements Extension {
     }
 
     private boolean isConnected(ServerId one, ServerId other) {
-        return !host(one).isPaused()
-                && !host(other).isPaused()
-                && world.network().isOpen(host(one).number, host(other).number);
-    }
-
-    private SimHost<?> host(ServerId id) {
-        return world.hosts().get((int) id.value() - 1);
+        return !world.host(one).isPaused()
+                && !world.host(other).isPaused()
+                && world.network().isOpen(world.host(one).number, world.host(other).number);
     }
 }

@@ -33,10 +33,15 @@ final class HealingPhase<R> {
     private final SimWorld<R> world;
     private final Choice choice;
     private final List<HealingGoal> goals = new ArrayList<>();
+    private final TreeSet<ServerId> reading = new TreeSet<>();
+    private final TreeSet<ServerId> served = new TreeSet<>();
 
-    HealingPhase(SimWorld<R> world, Choice choice) {
+    /** The hosts that run in this phase. */
+    private final List<SimHost<R>> healthy = new ArrayList<>();
+
+    HealingPhase(SimWorld<R> world) {
         this.world = world;
-        this.choice = choice;
+        this.choice = world.choice("healing");
     }
 
     void addGoal(HealingGoal goal) {
@@ -49,12 +54,12 @@ final class HealingPhase<R> {
         }
         world.trace("! all faults stop");
         world.network().heal();
-        List<SimHost<R>> healthy = chooseHealthyHosts();
+        chooseHealthyHosts();
         if (!world.setup().changes() && healthy.size() <= world.hosts().size() / 2) {
-            world.coverage().count(MinimumActivity.NO_MAJORITY);
+            world.count(MinimumActivity.NO_MAJORITY);
             return;
         }
-        long now = world.eventQueue().now();
+        long now = world.now();
         for (SimHost<R> host : world.hosts()) {
             host.diskFaults.heal();
             host.clock.setRate(now, 1);
@@ -69,20 +74,17 @@ final class HealingPhase<R> {
         }
         long enough = world.workload().acknowledged() + 3;
         if (await("writes are acknowledged", () -> world.workload().acknowledged() >= enough)
-                && awaitCatchUpUnderWrites(healthy)
+                && awaitCatchUpUnderWrites()
                 && runToMinimumActivity()) {
             world.workload().stop();
             boolean converged =
                     await("every client has its response", world.workload()::isIdle)
-                            && goals.stream().allMatch(goal -> awaitGoal(goal, healthy))
+                            && goals.stream().allMatch(this::awaitGoal)
                             && await(
                                     "all members have converged under one leader",
-                                    () ->
-                                            hasOneLeader(healthy)
-                                                    && world.oracle()
-                                                            .haveConverged(members(healthy)));
-            if (converged && awaitRepairs(healthy) && checkReadsAfterFailover(healthy)) {
-                world.coverage().count("healed");
+                                    this::haveConverged);
+            if (converged && awaitRepairs() && checkReadsAfterFailover()) {
+                world.count("healed");
             }
         }
     }
@@ -91,7 +93,7 @@ final class HealingPhase<R> {
      * Waits until each member with a durable state machine follows the log again while the clients
      * still write. A member that needs one snapshot after another never does.
      */
-    private boolean awaitCatchUpUnderWrites(List<SimHost<R>> healthy) {
+    private boolean awaitCatchUpUnderWrites() {
         long committed = world.oracle().committed();
         return await(
                 "every member applies new commands from the log",
@@ -103,9 +105,9 @@ final class HealingPhase<R> {
                                         host == null || host.check().lastCommand() > committed));
     }
 
-    private boolean awaitGoal(HealingGoal awaited, List<SimHost<R>> healthy) {
+    private boolean awaitGoal(HealingGoal awaited) {
         boolean reached =
-                awaitNothingMissing(awaited.invariant(), () -> awaited.missing(members(healthy)));
+                awaitNothingMissing(awaited.invariant(), () -> awaited.missing(members()));
         if (reached) {
             awaited.onReached();
         }
@@ -113,7 +115,7 @@ final class HealingPhase<R> {
     }
 
     /** Waits until each member has scrubbed its whole log once more, and knows of no damage. */
-    private boolean awaitRepairs(List<SimHost<R>> healthy) {
+    private boolean awaitRepairs() {
         if (world.find(LogDamageInjector.class).isEmpty()) {
             return true;
         }
@@ -145,11 +147,10 @@ final class HealingPhase<R> {
         if (world.setup().troubled() < MinimumActivity.LENGTH_NANOS) {
             return true;
         }
-        long end = world.eventQueue().now() + MinimumActivity.EXTENSION_MAX_NANOS;
-        while (world.eventQueue().now() < end
-                && !MinimumActivity.isReached(
-                        world.eventQueue().events(), world.workload().acknowledged())) {
-            if (!world.runUntil(world.eventQueue().now() + world.setup().core().heartbeat())) {
+        long end = world.now() + MinimumActivity.EXTENSION_MAX_NANOS;
+        while (world.now() < end
+                && !MinimumActivity.isReached(world.events(), world.workload().acknowledged())) {
+            if (!world.runUntil(world.now() + world.heartbeat())) {
                 return false;
             }
         }
@@ -160,58 +161,44 @@ final class HealingPhase<R> {
      * Crashes the leader once more, and checks that every member then serves a read without any new
      * write.
      */
-    private boolean checkReadsAfterFailover(List<SimHost<R>> healthy) {
-        for (SimHost<R> host : healthy) {
-            if (host.isLeader()) {
-                host.crash();
-                world.eventQueue().after(world.setup().core().heartbeat(), host::start);
-                break;
-            }
-        }
-        TreeSet<Integer> served = new TreeSet<>();
-        TreeSet<Integer> inFlight = new TreeSet<>();
+    private boolean checkReadsAfterFailover() {
+        healthy.stream()
+                .filter(SimHost::isLeader)
+                .findFirst()
+                .ifPresent(leader -> leader.crashAndRestart(false, world.heartbeat()));
         return await(
                 "every member serves a read without a new write",
                 () -> {
-                    for (SimHost<R> host : healthy) {
-                        Member<R> member = host.member();
-                        if (member != null
-                                && !served.contains(host.number)
-                                && inFlight.add(host.number)) {
-                            var unused =
-                                    member.read(ReadMode.READ_INDEX)
-                                            .thenAccept(outcome -> {
-                                                inFlight.remove(host.number);
-                                                if (outcome instanceof ReadOutcome.Ready) {
-                                                    served.add(host.number);
-                                                }
-                                            });
-                        }
-                        if (member == null) {
-                            inFlight.remove(host.number);
-                        }
-                    }
-                    return healthy.stream()
-                            .allMatch(
-                                    host -> !mustParticipate(host) || served.contains(host.number));
+                    healthy.forEach(this::readUnlessServed);
+                    return served.containsAll(members());
                 });
     }
 
-    private List<SimHost<R>> chooseHealthyHosts() {
-        List<SimHost<R>> starting = new ArrayList<>();
-        for (SimHost<R> host : world.hosts()) {
-            if (host.startRefusal == null) {
-                starting.add(host);
-            }
+    private void readUnlessServed(SimHost<R> host) {
+        Member<R> member = host.member();
+        if (member == null) {
+            reading.remove(host.id);
+        } else if (!served.contains(host.id) && reading.add(host.id)) {
+            var unused =
+                    member.read(ReadMode.READ_INDEX)
+                            .thenAccept(outcome -> {
+                                reading.remove(host.id);
+                                if (outcome instanceof ReadOutcome.Ready) {
+                                    served.add(host.id);
+                                }
+                            });
         }
+    }
+
+    private void chooseHealthyHosts() {
+        world.hosts().stream().filter(host -> host.startRefusal == null).forEach(healthy::add);
         int majority = world.hosts().size() / 2 + 1;
         while (!world.setup().changes()
-                && !world.needsAllHosts()
-                && starting.size() > majority
+                && world.extensions.stream().noneMatch(Extension::needsAllHosts)
+                && healthy.size() > majority
                 && choice.happens(0.5)) {
-            starting.remove(choice.below(starting.size()));
+            healthy.remove(choice.below(healthy.size()));
         }
-        return starting;
     }
 
     /**
@@ -228,7 +215,7 @@ final class HealingPhase<R> {
     }
 
     /** Returns the healthy hosts that are members according to the leader's log. */
-    private List<ServerId> members(List<SimHost<R>> healthy) {
+    private List<ServerId> members() {
         return healthy.stream().filter(this::mustParticipate).map(host -> host.id).toList();
     }
 
@@ -242,13 +229,13 @@ final class HealingPhase<R> {
     }
 
     private boolean isMember(SimHost<R> host) {
-        return world.hosts().stream()
-                .filter(SimHost::isLeader)
+        return world.leadingHosts().stream()
                 .allMatch(leader -> world.oracle().members(leader.id).all().contains(host.id));
     }
 
-    private boolean hasOneLeader(List<SimHost<R>> healthy) {
-        return healthy.stream().filter(SimHost::isLeader).count() == 1;
+    private boolean haveConverged() {
+        return healthy.stream().filter(SimHost::isLeader).count() == 1
+                && world.oracle().haveConverged(members());
     }
 
     /**
@@ -260,16 +247,15 @@ final class HealingPhase<R> {
     }
 
     private boolean awaitNothingMissing(String invariant, Supplier<@Nullable String> missing) {
-        long step = world.setup().core().heartbeat();
-        long longest = 2 * world.setup().core().electionTimeoutMin();
-        long end =
-                world.eventQueue().now() + ELECTION_TIMEOUTS_MAX * longest + CLIENT_ALLOWANCE_NANOS;
+        long step = world.heartbeat();
+        long longest = 2 * world.electionTimeout();
+        long end = world.now() + ELECTION_TIMEOUTS_MAX * longest + CLIENT_ALLOWANCE_NANOS;
         for (String what = missing.get(); what != null; what = missing.get()) {
-            if (world.eventQueue().now() >= end) {
+            if (world.now() >= end) {
                 reportTimeout(invariant, what);
                 return false;
             }
-            if (!world.runUntil(world.eventQueue().now() + step)) {
+            if (!world.runUntil(world.now() + step)) {
                 return false;
             }
         }
@@ -288,12 +274,10 @@ final class HealingPhase<R> {
 
     private void reportTimeout(String invariant, String what) {
         if (!isExcused()) {
-            world.oracle()
-                    .report(
-                            invariant,
-                            "after all faults stopped, the run timed out waiting until " + what);
+            world.report(
+                    invariant, "after all faults stopped, the run timed out waiting until " + what);
         } else {
-            world.coverage().count(MinimumActivity.EXCUSED);
+            world.count(MinimumActivity.EXCUSED);
         }
     }
 }

@@ -31,9 +31,9 @@ public final class LogDamageInjector<R> implements Extension {
     /** By host: the indexes that were ever damaged there, repaired or not. */
     private final List<TreeSet<Long>> damaged = new ArrayList<>();
 
-    public LogDamageInjector(SimWorld<R> world, Choice choice) {
+    public LogDamageInjector(SimWorld<R> world) {
         this.world = world;
-        this.choice = choice;
+        this.choice = world.choice("log damage");
         this.scrubPolicy =
                 new ScrubPolicy(Duration.ofNanos(choice.between(SECOND, 5 * SECOND)), 64 << 20);
         this.intervalMaxNanos = choice.spread(SECOND, 8 * SECOND);
@@ -47,7 +47,7 @@ public final class LogDamageInjector<R> implements Extension {
         }
         // A change could remove the member that has the last intact copy.
         if (!world.setup().changes() && world.hosts().size() > 1) {
-            scheduleDamage();
+            world.repeatDuringFaults(choice, intervalMaxNanos, this::damageSomeHosts);
         }
     }
 
@@ -58,7 +58,7 @@ public final class LogDamageInjector<R> implements Extension {
     }
 
     @Override
-    public void onStarted(SimHost<?> host, Member<?> member, MonitoredStateMachine<?> machine) {
+    public void onStarted(SimHost<?> host, Member<?> member) {
         member.setScrubPolicy(scrubPolicy);
     }
 
@@ -71,25 +71,16 @@ public final class LogDamageInjector<R> implements Extension {
                 }
             }
         }
-        world.eventQueue().after(world.setup().core().heartbeat(), this::connect);
-    }
-
-    private void scheduleDamage() {
-        long at = world.eventQueue().now() + choice.between(1, intervalMaxNanos);
-        if (at < world.setup().troubled()) {
-            world.eventQueue().at(at, this::damageSomeHosts);
-        }
+        world.after(world.heartbeat(), this::connect);
     }
 
     private void damageSomeHosts() {
         boolean restart = choice.happens(0.2);
         for (SimHost<R> host : world.hosts()) {
             if (!host.corrupted && choice.happens(0.7) && damage(host) && restart && host.isUp()) {
-                host.crashAndRestart(
-                        false, choice.between(1, world.setup().core().electionTimeoutMin()));
+                host.crashAndRestart(false, choice.between(1, world.electionTimeout()));
             }
         }
-        scheduleDamage();
     }
 
     private boolean damage(SimHost<R> host) {
@@ -142,8 +133,7 @@ public final class LogDamageInjector<R> implements Extension {
             return true;
         }
         long index = record.index();
-        List<SimHost<R>> others =
-                world.hosts().stream().filter(other -> other.number != host.number).toList();
+        List<SimHost<R>> others = world.peers(host);
         if (index > world.oracle().committed()) {
             // Another member has this entry, or the others are a quorum that proves it uncommitted.
             return others.size() >= 2

@@ -111,7 +111,7 @@ public sealed class MonitoredStateMachine<R> implements StateMachine<R>
     @Override
     public void applyWithoutResult(long index, Bytes command) {
         if (workload.comparesResults()) {
-            R unused = apply(index, command);
+            apply(index, command);
         } else {
             machine.applyWithoutResult(index, command);
             record(index, command, 0);
@@ -250,9 +250,8 @@ public sealed class MonitoredStateMachine<R> implements StateMachine<R>
     private long digestOfSnapshot() {
         StreamDigest digest = new StreamDigest();
         try (Image image = machine.snapshot()) {
-            for (Bytes piece = image == null ? null : image.next();
-                    image != null && piece != null;
-                    piece = image.next()) {
+            Bytes piece;
+            while (image != null && (piece = image.next()) != null) {
                 digest.add(piece);
             }
         }

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * larger than its limit is accepted into an empty queue. One message or batch can exceed a limit
  * that is checked before it is added.
  *
- * @param readsReserve how many heartbeat rounds of a version raise may exceed the limit on reads
+ * @param versionMayRise whether the heartbeat rounds of a version raise may exceed the limit on
+ *     reads
  */
-record QueueLimitCheck(Config config, Limits limits, int machines, int readsReserve) {
+record QueueLimitCheck(Config config, Limits limits, int machines, boolean versionMayRise) {
     /** The bytes of a log record beyond its payload: header, checksum and padding. */
     private static final long RECORD_OVERHEAD_BYTES = 80;
 
@@ -26,57 +27,37 @@ record QueueLimitCheck(Config config, Limits limits, int machines, int readsRese
     /** How many entries are handed to the apply thread at once. */
     private static final int APPLY_BATCH_ENTRIES = 1024;
 
-    QueueLimitCheck(Config config, Limits limits, int machines) {
-        this(config, limits, machines, 0);
-    }
-
-    /** Returns a check that allows the member's reserve for heartbeat rounds. */
-    QueueLimitCheck withReadsReserve() {
-        return new QueueLimitCheck(config, limits, machines, READS_RESERVE);
-    }
-
     /** Returns a description of the first exceeded limit, or null. */
     @Nullable String exceeded(Fill depths) {
-        String requests =
-                first(
-                        over("proposals", depths.proposals(), config.proposalsMax()),
-                        depths.proposals() == 1
-                                ? null
-                                : over(
-                                        "bytes of proposals",
-                                        depths.proposalBytes(),
-                                        config.proposalBytesMax()),
-                        over("reads", depths.reads(), config.readsMax() + readsReserve));
-        String frames =
-                first(
-                        over("control frames", depths.controlFrames(), config.framesMax()),
-                        over("frames with entries", depths.appendFrames(), config.framesMax()),
-                        depths.appendFrames() == 1
-                                ? null
-                                : over(
-                                        "bytes of frames",
-                                        depths.appendBytes(),
-                                        config.frameBytesMax()),
-                        over("frames with chunks", depths.chunkFrames(), config.framesMax()),
-                        depths.chunkFrames() == 1
-                                ? null
-                                : over(
-                                        "bytes of chunks",
-                                        depths.chunkBytes(),
-                                        config.frameBytesMax()));
-        String entries =
-                first(
-                        over("bytes to apply", depths.applyBytes(), applyBytesMax()),
-                        over("bytes queued for the disk", depths.queuedBytes(), queuedBytesMax()),
-                        over(
-                                "bytes in the entry cache",
-                                depths.recentBytes(),
-                                limits.recentBytesMax() + queuedBytesMax()),
-                        over(
-                                "boots in the deduplication table",
-                                depths.boots(),
-                                BOOTS_MAX * (long) machines));
-        return first(requests, frames, entries);
+        int readsReserve = versionMayRise ? READS_RESERVE : 0;
+        return first(
+                over("proposals", depths.proposals(), config.proposalsMax()),
+                depths.proposals() == 1
+                        ? null
+                        : over(
+                                "bytes of proposals",
+                                depths.proposalBytes(),
+                                config.proposalBytesMax()),
+                over("reads", depths.reads(), config.readsMax() + readsReserve),
+                over("control frames", depths.controlFrames(), config.framesMax()),
+                over("frames with entries", depths.appendFrames(), config.framesMax()),
+                depths.appendFrames() == 1
+                        ? null
+                        : over("bytes of frames", depths.appendBytes(), config.frameBytesMax()),
+                over("frames with chunks", depths.chunkFrames(), config.framesMax()),
+                depths.chunkFrames() == 1
+                        ? null
+                        : over("bytes of chunks", depths.chunkBytes(), config.frameBytesMax()),
+                over("bytes to apply", depths.applyBytes(), applyBytesMax()),
+                over("bytes queued for the disk", depths.queuedBytes(), queuedBytesMax()),
+                over(
+                        "bytes in the entry cache",
+                        depths.recentBytes(),
+                        limits.recentBytesMax() + queuedBytesMax()),
+                over(
+                        "boots in the deduplication table",
+                        depths.boots(),
+                        BOOTS_MAX * (long) machines));
     }
 
     private long applyBytesMax() {

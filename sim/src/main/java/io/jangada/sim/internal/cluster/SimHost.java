@@ -8,6 +8,7 @@ import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Frame;
 import io.jangada.node.Member;
 import io.jangada.node.Part;
+import io.jangada.node.ReadMode;
 import io.jangada.node.StateMachine;
 import io.jangada.node.Stop;
 import io.jangada.node.Transport;
@@ -21,8 +22,8 @@ import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.chance.KeyedRandom;
 import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.world.HostProcess;
 import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.StoreWorkload;
 
@@ -32,6 +33,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /** One simulated machine: its disk, its clock, and the member that runs on it while it is up. */
@@ -108,17 +110,16 @@ public final class SimHost<R> {
     /** The number of disk operations after which the next start is interrupted, or -1 for none. */
     int interruptStartAfter = -1;
 
-    SimHost(SimWorld<R> world, int number, long seed) {
+    SimHost(SimWorld<R> world, int number) {
         this.world = world;
         this.number = number;
         this.id = new ServerId(number + 1);
-        this.schedulingRandom = KeyedRandom.of(seed, "threads", number);
-        this.clock = new SimClock(KeyedRandom.of(seed, "clock", number).between(0, 1L << 50));
+        this.schedulingRandom = world.choice("threads", number);
+        this.clock = new SimClock(world.choice("clock", number).between(0, 1L << 50));
         this.crashPoints = new CrashPointInjector(world.coverage(), this::crashSoon);
-        this.diskFaults =
-                new DiskFaultModel(world, KeyedRandom.of(seed, "disk", number), crashPoints);
+        this.diskFaults = new DiskFaultModel(world, world.choice("disk", number), crashPoints);
         this.disk = new SimDisk(diskFaults, this::scheduleCompletion);
-        this.memberRandom = memberRandom(KeyedRandom.of(seed, "member", number));
+        this.memberRandom = memberRandom(world.choice("member", number));
     }
 
     private static Chance memberRandom(Choice choice) {
@@ -147,12 +148,23 @@ public final class SimHost<R> {
         return member;
     }
 
-    /** Returns the workload's state machine of the last start. */
-    StateMachine<R> machine() {
-        if (machine == null) {
-            throw new IllegalStateException(id + " has never started");
+    /** Returns the state machine of the last start. */
+    public MonitoredStateMachine<R> monitor() {
+        return Objects.requireNonNull(machine, "the host has never started");
+    }
+
+    /** Asks the member, if it is up, to transfer its leadership, and ignores the outcome. */
+    public void transferLeadership(SimHost<?> target) {
+        if (member != null) {
+            var unused = member.transferLeadership(target.id);
         }
-        return machine.machine();
+    }
+
+    /** Sends the member, if it is up, a lease read, and ignores the response. */
+    public void readByLease() {
+        if (member != null) {
+            var unused = member.read(ReadMode.LEASE);
+        }
     }
 
     /** Recovers the disk and starts the member on it. The host stays down if recovery fails. */
@@ -178,16 +190,16 @@ public final class SimHost<R> {
             diskFaults.beginRecovery(interruptStartAfter);
             interruptStartAfter = -1;
             crashPoints.beginRecovery();
-            opening = recordBoot(openOwnDisk());
+            opening = recordBoot(open(disk, durable == null ? null : durable::openMachine));
         } catch (DiskFaultModel.SimulatedCrash lost) {
             diskFaults.endRecovery();
-            world.coverage().count("start cut off");
+            world.count("start cut off");
             disk.killed();
             crashMachineStorage(crashPoints.isPowerCut());
             if (crashPoints.isPowerCut()) {
                 disk.powerCut(diskFaults.choice(), mayFindGarbage());
             }
-            world.eventQueue().after(world.setup().core().electionTimeoutMin(), this::start);
+            world.after(world.electionTimeout(), this::start);
             return;
         }
         diskFaults.endRecovery();
@@ -201,7 +213,9 @@ public final class SimHost<R> {
     private Opening recordBoot(Opening opening) {
         try {
             if (opening instanceof Opening.Recovered recovered) {
-                world.boot(this, recovered.identity());
+                for (Extension each : world.extensions) {
+                    each.onBoot(this, recovered.identity());
+                }
             }
             return opening;
         } catch (IOException failure) {
@@ -213,26 +227,20 @@ public final class SimHost<R> {
         disk.killed();
         crashMachineStorage(false);
         if (diskFaults.hasFaulted()) {
-            world.coverage().count("start failed");
+            world.count("start failed");
             diskFaults.clearFaulted();
-            world.eventQueue().after(world.setup().core().electionTimeoutMin(), this::start);
+            world.after(world.electionTimeout(), this::start);
             return;
         }
         startRefusal = reason;
-        world.coverage().count("start refused");
+        world.count("start refused");
         if (!corrupted) {
-            world.oracle().report("I21", id + " refused to start on an intact disk: " + reason);
+            world.report("I21", id + " refused to start on an intact disk: " + reason);
         } else if (!reason.contains("segment-")
                 && disk.files().stream().noneMatch(reason::contains)) {
-            world.oracle()
-                    .report(
-                            "I21",
-                            id + " refused to start without naming the corrupt file: " + reason);
+            world.report(
+                    "I21", id + " refused to start without naming the corrupt file: " + reason);
         }
-    }
-
-    private Opening openOwnDisk() {
-        return open(disk, durable == null ? null : durable::openMachine);
     }
 
     /**
@@ -262,22 +270,27 @@ public final class SimHost<R> {
         recovered
                 .warnings()
                 .forEach(warning -> RecoveryProbes.countWarning(warning, world.coverage()));
-        MonitoredStateMachine<R> watched = world.machine(this);
+        MonitoredStateMachine<R> watched =
+                durable == null
+                        ? new MonitoredStateMachine<>(world.workload(), world.oracle(), id)
+                        : durable.machine();
         machine = watched;
         Config config = world.config(id);
-        queueLimits = new QueueLimitCheck(config, world.setup().limits(), world.setup().members());
-        if (world.clusterVersionMayRise) {
-            queueLimits = queueLimits.withReadsReserve();
-        }
+        queueLimits =
+                new QueueLimitCheck(
+                        config,
+                        world.setup().limits(),
+                        world.setup().members(),
+                        world.clusterVersionMayRise);
         agents.clear();
         Member<R> started = assemble(config, recovered, watched);
         member = started;
-        world.started(this, started, watched);
+        world.extensions.forEach(each -> each.onStarted(this, started));
         if (durable != null) {
             durable.onStarted(started);
         }
         if (world.workload() instanceof StoreWorkload<R> store) {
-            store.onStarted(new SimProcess<>(world, this, started), watched.machine());
+            store.onStarted(new HostProcess<>(world, this, started), watched.machine());
         }
         agents.add(started.driver());
         agents.add(started.applier());
@@ -299,7 +312,7 @@ public final class SimHost<R> {
     private Member<R> assemble(Config config, Opening.Recovered storage, StateMachine<R> watched) {
         Transport transport =
                 new SimTransport(world.handshakes().start(id, storage.identity().incarnation()));
-        Clock time = () -> clock.read(world.eventQueue().now());
+        Clock time = () -> clock.read(world.now());
         Stop stop = new StopHandler();
         Member.Wakes wakes =
                 new Member.Wakes(
@@ -357,16 +370,15 @@ public final class SimHost<R> {
     }
 
     /** Schedules an action by this host's clock. It is dropped if the process ends first. */
-    void after(long nanos, Runnable what) {
+    public void after(long nanos, Runnable what) {
         int scheduledGeneration = generation;
-        world.eventQueue()
-                .after(
-                        (long) ((double) nanos / clock.rate()),
-                        () -> {
-                            if (scheduledGeneration == generation && member != null) {
-                                what.run();
-                            }
-                        });
+        world.after(
+                (long) ((double) nanos / clock.rate()),
+                () -> {
+                    if (scheduledGeneration == generation && member != null) {
+                        what.run();
+                    }
+                });
     }
 
     private void wake(int agent) {
@@ -377,19 +389,19 @@ public final class SimHost<R> {
         int scheduledGeneration = generation;
         Setup.Pace pace = world.setup().pace();
         long delay = schedulingRandom.spread(pace.threadMin(), pace.threadMax());
-        world.eventQueue().after(delay, () -> runAgent(agent, scheduledGeneration));
+        world.after(delay, () -> runAgent(agent, scheduledGeneration));
     }
 
     private void runAgent(int agent, int scheduledGeneration) {
         if (scheduledGeneration != generation || member == null) {
             return;
         }
-        if (pausedUntil > world.eventQueue().now()) {
-            world.eventQueue().at(pausedUntil, () -> runAgent(agent, scheduledGeneration));
+        if (isPaused()) {
+            world.at(pausedUntil, () -> runAgent(agent, scheduledGeneration));
             return;
         }
         if (agent == APPLIER && isApplyStalled()) {
-            world.eventQueue().at(applyStalledUntil, () -> runAgent(agent, scheduledGeneration));
+            world.at(applyStalledUntil, () -> runAgent(agent, scheduledGeneration));
             return;
         }
         woken[agent] = false;
@@ -402,7 +414,7 @@ public final class SimHost<R> {
             crashAndRestart(crashPoints.isPowerCut(), crashPoints.downNanos());
             return;
         } catch (RuntimeException | Error thrown) {
-            world.oracle().report("I23", id + " threw " + thrown);
+            world.report("I23", id + " threw " + thrown);
             return;
         }
         checkQueueLimits(agent);
@@ -432,7 +444,7 @@ public final class SimHost<R> {
         if (agent == DRIVER && member != null && queueLimits != null) {
             String exceeded = queueLimits.exceeded(member.queueDepths());
             if (exceeded != null) {
-                world.oracle().report("I22", id + " holds " + exceeded);
+                world.report("I22", id + " holds " + exceeded);
             }
         }
     }
@@ -447,7 +459,6 @@ public final class SimHost<R> {
         pausedUntil = 0;
         disk.killed();
         crashMachineStorage(false);
-        world.witness().crashed(id, world.eventQueue().now());
         world.crashed(this);
         List<Runnable> broken = List.copyOf(calls);
         calls.clear();
@@ -456,30 +467,28 @@ public final class SimHost<R> {
 
     /** Schedules the completion of a disk operation. */
     private void scheduleCompletion(long nanos, Runnable work) {
-        world.eventQueue()
-                .after(
-                        nanos,
-                        () -> {
-                            crashPoints.beginAgentRun();
-                            try {
-                                work.run();
-                            } catch (DiskFaultModel.SimulatedCrash lost) {
-                                crashAndRestart(crashPoints.isPowerCut(), crashPoints.downNanos());
-                            }
-                        });
+        world.after(
+                nanos,
+                () -> {
+                    crashPoints.beginAgentRun();
+                    try {
+                        work.run();
+                    } catch (DiskFaultModel.SimulatedCrash lost) {
+                        crashAndRestart(crashPoints.isPowerCut(), crashPoints.downNanos());
+                    }
+                });
     }
 
     /** Crashes the member right after the current event. */
     private void crashSoon() {
         int scheduledGeneration = generation;
-        world.eventQueue()
-                .after(
-                        0,
-                        () -> {
-                            if (scheduledGeneration == generation) {
-                                crashAndRestart(crashPoints.isPowerCut(), crashPoints.downNanos());
-                            }
-                        });
+        world.after(
+                0,
+                () -> {
+                    if (scheduledGeneration == generation) {
+                        crashAndRestart(crashPoints.isPowerCut(), crashPoints.downNanos());
+                    }
+                });
     }
 
     /** Kills the process or cuts the power, and restarts the member after {@code downNanos}. */
@@ -489,7 +498,7 @@ public final class SimHost<R> {
         } else {
             crash();
         }
-        world.eventQueue().after(downNanos, this::start);
+        world.after(downNanos, this::start);
     }
 
     /** Whether a power cut could lose anything that the member means to make durable. */
@@ -520,7 +529,7 @@ public final class SimHost<R> {
     }
 
     /** Returns the end of the latest pause. */
-    long pausedUntil() {
+    public long pausedUntil() {
         return pausedUntil;
     }
 
@@ -530,24 +539,22 @@ public final class SimHost<R> {
     }
 
     public boolean isApplyStalled() {
-        return applyStalledUntil > world.eventQueue().now();
+        return applyStalledUntil > world.now();
     }
 
-    boolean isPaused() {
-        return pausedUntil > world.eventQueue().now();
+    public boolean isPaused() {
+        return pausedUntil > world.now();
     }
 
     void receive(ServerId from, Frame frame) {
-        Member<R> running = member;
-        if (running != null) {
-            running.receiver().receive(from, List.of(frame));
+        if (member != null) {
+            member.receiver().receive(from, List.of(frame));
         }
     }
 
     public void connectionLost(ServerId peer) {
-        Member<R> running = member;
-        if (running != null) {
-            running.receiver().lost(peer);
+        if (member != null) {
+            member.receiver().lost(peer);
         }
     }
 
@@ -567,8 +574,7 @@ public final class SimHost<R> {
                     machine instanceof DurableStateMachine<?> store
                             && store.isCausedByDamage(cause);
             if (!damage && !(cause instanceof SnapshotFailures.InjectedException)) {
-                world.oracle()
-                        .report("I23", id + " failed in its snapshot at " + index + ": " + cause);
+                world.report("I23", id + " failed in its snapshot at " + index + ": " + cause);
             }
         }
 
@@ -593,12 +599,12 @@ public final class SimHost<R> {
 
         @Override
         public void committed(long index, boolean settled) {
-            endpoint.committed(index, settled);
+            endpoint.handshake.updateCommitted(index, settled);
         }
 
         @Override
         public void leader(@Nullable ServerId leader) {
-            endpoint.leader(leader);
+            endpoint.handshake.updateLeader(leader);
         }
 
         @Override

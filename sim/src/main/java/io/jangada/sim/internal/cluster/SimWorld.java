@@ -2,16 +2,11 @@ package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Config;
 import io.jangada.node.Frame;
-import io.jangada.node.Member;
-import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Opening;
-import io.jangada.node.storage.Payload;
 import io.jangada.raft.HardState;
 import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
-import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.sim.chance.Choice;
@@ -28,11 +23,11 @@ import io.jangada.sim.world.World;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** The hosts, network, clock and checks of one run of a {@link World}. */
 public final class SimWorld<R> {
@@ -48,7 +43,6 @@ public final class SimWorld<R> {
     private final InvariantOracle oracle;
     private final SimNetwork network;
     private final CodecRoundTrip codec;
-    private final StartupCheck startups;
     private final HandshakeSimulation handshakes;
     private final BitRotInjector bitRot;
     private final Members members;
@@ -71,7 +65,7 @@ public final class SimWorld<R> {
 
     public boolean clusterVersionMayRise;
 
-    private final List<Extension> extensions = new ArrayList<>();
+    final List<Extension> extensions = new ArrayList<>();
     private @Nullable ServerId preferred;
     private boolean clientsUseLeases = true;
 
@@ -84,25 +78,21 @@ public final class SimWorld<R> {
         this.faults = List.copyOf(faults);
         this.leaseReadsSafe = faults.stream().allMatch(SimWorld::keepsLeasesSafe);
         this.workload = workload;
-        List<ServerId> ids = new ArrayList<>();
-        for (int i = 0; i < setup.members(); i++) {
-            ids.add(new ServerId(i + 1));
-        }
+        List<ServerId> ids =
+                IntStream.rangeClosed(1, setup.members()).mapToObj(ServerId::new).toList();
         this.members = Members.of(ids.subList(0, setup.voters()).toArray(ServerId[]::new));
         this.oracle = new InvariantOracle(ids, members);
         this.stateCoverage = new StateCoverage(setup.members(), coverage);
-        this.network = new SimNetwork(seed, setup, eventQueue, coverage, this::onArrival);
+        this.network = new SimNetwork(this);
         this.codec = new CodecRoundTrip(seed, oracle);
-        this.startups = new StartupCheck(oracle, coverage);
+        add(new StartupCheck(this));
         this.handshakes = new HandshakeSimulation(this, members);
-        this.recoveryCheck =
-                new CrashRecoveryCheck(
-                        this, KeyedRandom.of(seed, "endurance", 0), setup.troubled());
-        this.bitRot = new BitRotInjector(KeyedRandom.of(seed, "damage", 0), coverage);
+        this.recoveryCheck = new CrashRecoveryCheck(this);
+        this.bitRot = new BitRotInjector(choice("damage"), coverage);
         for (int i = 0; i < setup.members(); i++) {
-            hosts.add(new SimHost<>(this, i, seed));
+            hosts.add(new SimHost<>(this, i));
         }
-        this.healing = new HealingPhase<>(this, KeyedRandom.of(seed, "healing", 0));
+        this.healing = new HealingPhase<>(this);
     }
 
     private static boolean keepsLeasesSafe(Trouble fault) {
@@ -117,8 +107,7 @@ public final class SimWorld<R> {
     public World.Run run() {
         hosts.forEach(SimHost::start);
         extensions.forEach(Extension::begin);
-        eventQueue.after(
-                setup.core().electionTimeoutMin(), () -> workload.start(new ClientView<>(this)));
+        after(electionTimeout(), () -> workload.start(new ClientView<>(this)));
         for (Trouble fault : faults) {
             eventQueue.at(fault.at(), () -> faultInjector.inject(fault));
         }
@@ -199,8 +188,56 @@ public final class SimWorld<R> {
         clientsUseLeases = use;
     }
 
-    public EventScheduler eventQueue() {
-        return eventQueue;
+    /** Returns the virtual time, in nanoseconds since the start of the run. */
+    public long now() {
+        return eventQueue.now();
+    }
+
+    long events() {
+        return eventQueue.events();
+    }
+
+    public void at(long time, Runnable action) {
+        eventQueue.at(time, action);
+    }
+
+    public void after(long nanos, Runnable action) {
+        at(now() + nanos, action);
+    }
+
+    public boolean isFaultPhase() {
+        return now() < setup.troubled();
+    }
+
+    /** Runs {@code action} at random intervals of up to {@code nanos} during the fault phase. */
+    public void repeatDuringFaults(Choice choice, long nanos, Runnable action) {
+        long time = now() + choice.between(1, nanos);
+        if (time < setup.troubled()) {
+            at(
+                    time,
+                    () -> {
+                        action.run();
+                        repeatDuringFaults(choice, nanos, action);
+                    });
+        }
+    }
+
+    public long electionTimeout() {
+        return setup.core().electionTimeoutMin();
+    }
+
+    public long heartbeat() {
+        return setup.core().heartbeat();
+    }
+
+    /** Fails the run, because {@code invariant} does not hold. */
+    public void report(String invariant, String sentence) {
+        oracle.report(invariant, sentence);
+    }
+
+    /** Increments a coverage counter. */
+    public void count(String what) {
+        coverage.count(what);
     }
 
     public Setup setup() {
@@ -235,17 +272,22 @@ public final class SimWorld<R> {
         return hosts;
     }
 
+    public SimHost<R> host(ServerId id) {
+        return hosts.get((int) id.value() - 1);
+    }
+
+    /** Returns all hosts but this one. */
+    public List<SimHost<R>> peers(SimHost<?> host) {
+        return hosts.stream().filter(peer -> peer.number != host.number).toList();
+    }
+
+    /** Returns the hosts whose members consider themselves the leader. */
+    public List<SimHost<R>> leadingHosts() {
+        return hosts.stream().filter(SimHost::isLeader).toList();
+    }
+
     public Workload<R> workload() {
         return workload;
-    }
-
-    /** Returns false if the cluster could elect no leader after a change to {@code next}. */
-    boolean admitChange(Members next) {
-        return extensions.stream().allMatch(each -> each.admitChange(next));
-    }
-
-    boolean needsAllHosts() {
-        return extensions.stream().anyMatch(Extension::needsAllHosts);
     }
 
     public long leaders() {
@@ -301,12 +343,6 @@ public final class SimWorld<R> {
         preferred = member;
     }
 
-    void boot(SimHost<R> host, Identity identity) throws IOException {
-        for (Extension each : extensions) {
-            each.onBoot(host, identity);
-        }
-    }
-
     /** Whether the scene cuts the power of {@code member} within five election timeouts. */
     boolean isPowerCutNear(int member) {
         long timeout = setup.core().electionTimeoutMin();
@@ -321,21 +357,21 @@ public final class SimWorld<R> {
                                 && cut.at() <= to);
     }
 
-    void stepped(
-            SimHost<R> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
-        oracle.stepped(host.id, raft, input, payloads, outputs);
+    void stepped(SimHost<R> host, CoreStep step) {
+        Input input = step.input();
+        oracle.stepped(host.id, step.raft(), input, step.payloads(), step.outputs());
         for (Extension each : extensions) {
-            each.onStep(host, raft, input, payloads, outputs);
+            each.onStep(host, step);
         }
-        stateCoverage.stepped(host.number, input, raft.status());
-        recoveryCheck.checkWorstPowerCut(host, outputs);
+        stateCoverage.stepped(host.number, input, step.raft().status());
+        recoveryCheck.checkWorstPowerCut(host, step.outputs());
         if (input instanceof Input.ElectionElapsed) {
             coverage.count("early campaigns"); // A timeout would arrive as a Tick.
         }
         if (input instanceof Input.Compact(long upTo)) {
             trace(host.id, "compacts its log up to", upTo);
         }
-        for (Output output : outputs) {
+        for (Output output : step.outputs()) {
             switch (output) {
                 case Output.Changed(var standing, var term, var leader) -> {
                     trace(host.id, "is", standing, "in term", term);
@@ -358,53 +394,21 @@ public final class SimWorld<R> {
                 }
                 case Output.FetchSnapshot fetch ->
                         host.crashPoints.onFetchSnapshot(fetch.snapshot());
-                case Output.Send ignored -> {}
-                case Output.ReadReady ignored -> {}
-                case Output.Refuse ignored -> {}
-                case Output.ChangeEnded ignored -> {}
-                case Output.TransferEnded ignored -> {}
+                default -> {}
             }
         }
     }
 
-    void repaired(SimHost<R> host, Raft raft, RepairInput input, List<Output> outputs) {
-        trace(host.id, "repairs:", input, outputs);
-        oracle.repaired(host.id, raft, input, outputs);
-        if (outputs.stream().anyMatch(Output.Append.class::isInstance)) {
-            coverage.count("damaged entry discarded");
-        }
-    }
-
-    Witness witness() {
-        return witness;
-    }
-
     void crashed(SimHost<R> host) {
+        witness.crashed(host.id, now());
         oracle.crashed(host.id);
         extensions.forEach(each -> each.onCrash(host));
         stateCoverage.crashed(host.number);
     }
 
-    void onCut(SimHost<R> from, SimHost<R> to) {
-        extensions.forEach(each -> each.onCut(from, to));
-    }
-
     void onConnected(SimHost<?> from, SimHost<?> to) {
         coverage.count("boot accepted");
         extensions.forEach(each -> each.onConnected(from, to));
-    }
-
-    MonitoredStateMachine<R> machine(SimHost<R> host) {
-        MonitoredStateMachine<R> machine =
-                host.durable == null
-                        ? new MonitoredStateMachine<>(workload, oracle, host.id)
-                        : host.durable.machine();
-        startups.started(host, machine);
-        return machine;
-    }
-
-    void started(SimHost<R> host, Member<R> member, MonitoredStateMachine<R> machine) {
-        extensions.forEach(each -> each.onStarted(host, member, machine));
     }
 
     void recovered(SimHost<R> host, Opening.Recovered recovered) {
@@ -419,7 +423,6 @@ public final class SimWorld<R> {
 
     void onAgentRun(SimHost<R> host, int part) {
         mixIntoTraceHash(host.number * 16L + part);
-        startups.check(host);
         for (Extension each : extensions) {
             each.onAgentRun(host);
         }
@@ -446,14 +449,13 @@ public final class SimWorld<R> {
                             .formatted(host.id, late, reason));
         }
         host.diskFaults.clearFaulted();
-        host.crash();
-        eventQueue.after(2 * setup.core().electionTimeoutMin(), host::start);
+        host.crashAndRestart(false, 2 * electionTimeout());
     }
 
     void send(SimHost<R> from, ServerId to, Frame frame) {
         oracle.sent(from.id, frame);
         from.crashPoints.onSend(to, frame);
-        SimHost<R> target = hosts.get((int) to.value() - 1);
+        SimHost<R> target = host(to);
         for (Extension each : extensions) {
             if (!each.onSend(from, target, frame)) {
                 return;
@@ -462,7 +464,7 @@ public final class SimWorld<R> {
         network.send(from.number, target.number, codec.transmit(frame));
     }
 
-    private void onArrival(int from, int to, Frame frame) {
+    void onArrival(int from, int to, Frame frame) {
         mixIntoTraceHash(frame.message().term() * 256 + from * 16L + to);
         if (traceSink != null) {
             trace(hosts.get(from).id, "->", hosts.get(to).id, frame.message());

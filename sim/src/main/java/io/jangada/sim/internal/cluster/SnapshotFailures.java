@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -58,10 +59,10 @@ public final class SnapshotFailures implements Extension, HealingGoal {
     }
 
     @Override
-    public void onStarted(SimHost<?> host, Member<?> member, MonitoredStateMachine<?> machine) {
+    public void onStarted(SimHost<?> host, Member<?> member) {
         Injector injector = new Injector(member);
         running.put(host.id, injector);
-        machine.failSnapshots(injector);
+        host.monitor().failSnapshots(injector);
     }
 
     @Override
@@ -86,9 +87,6 @@ public final class SnapshotFailures implements Extension, HealingGoal {
         return null;
     }
 
-    @Override
-    public void onReached() {}
-
     /** The failures of one start of a member. */
     final class Injector {
         private final Member<?> member;
@@ -104,26 +102,24 @@ public final class SnapshotFailures implements Extension, HealingGoal {
                     choice.happens(FAILURE_CHANCE)
                             ? List.of(Step.TAKE, Step.READ, Step.CLOSE).get(choice.below(3))
                             : Step.NONE;
-            Plan plan =
+            Consumer<Step> onStep =
                     step -> {
                         if (step == failing) {
                             fail(purpose, step, index);
                         }
                     };
-            plan.reach(Step.TAKE);
+            onStep.accept(Step.TAKE);
             Image image = machine.get();
             if (image == null || purpose == Purpose.BACKUP) { // The member does not read a backup.
                 return image;
             }
             return image instanceof SeekableImage seekable
-                    ? new FailingSeekableImage(seekable, plan)
-                    : new FailingImage(image, plan);
+                    ? new FailingSeekableImage(seekable, onStep)
+                    : new FailingImage(image, onStep);
         }
 
         private void fail(Purpose purpose, Step step, long index) {
-            boolean over =
-                    failures == FAILURES_MAX
-                            || world.eventQueue().now() >= world.setup().troubled();
+            boolean over = failures == FAILURES_MAX || !world.isFaultPhase();
             if (over || (step == Step.READ && choice.happens(0.5))) { // A later read may fail.
                 return;
             }
@@ -131,42 +127,38 @@ public final class SnapshotFailures implements Extension, HealingGoal {
             if (purpose == Purpose.SAVE && step != Step.CLOSE) {
                 unsavedIndex = Math.max(unsavedIndex, index);
             }
-            world.coverage().count("snapshot failure " + purpose + " " + step);
+            world.count("snapshot failure " + purpose + " " + step);
             throw new InjectedException();
         }
     }
 
-    private interface Plan {
-        void reach(Step step);
-    }
-
     private static class FailingImage implements Image {
         private final Image image;
-        final Plan plan;
+        final Consumer<Step> onStep;
 
-        FailingImage(Image image, Plan plan) {
+        FailingImage(Image image, Consumer<Step> onStep) {
             this.image = image;
-            this.plan = plan;
+            this.onStep = onStep;
         }
 
         @Override
         public @Nullable Bytes next() {
-            plan.reach(Step.READ);
+            onStep.accept(Step.READ);
             return image.next();
         }
 
         @Override
         public void close() {
             image.close();
-            plan.reach(Step.CLOSE);
+            onStep.accept(Step.CLOSE);
         }
     }
 
     private static final class FailingSeekableImage extends FailingImage implements SeekableImage {
         private final SeekableImage seekable;
 
-        FailingSeekableImage(SeekableImage image, Plan plan) {
-            super(image, plan);
+        FailingSeekableImage(SeekableImage image, Consumer<Step> onStep) {
+            super(image, onStep);
             this.seekable = image;
         }
 
@@ -177,7 +169,7 @@ public final class SnapshotFailures implements Extension, HealingGoal {
 
         @Override
         public Bytes read(long offset, int length) {
-            plan.reach(Step.READ);
+            onStep.accept(Step.READ);
             return seekable.read(offset, length);
         }
     }

@@ -59,7 +59,7 @@ final class SnapshotTransferFault {
 
     /** Crashes the member, and restarts it once all others have the same newest snapshot. */
     void begin() {
-        host.crashPoints.setTransferFault(this);
+        host.crashPoints.transferFault = this;
         host.crash();
         awaitCommonSnapshot();
     }
@@ -67,7 +67,7 @@ final class SnapshotTransferFault {
     private void awaitCommonSnapshot() {
         String newest = null;
         boolean all = true;
-        for (SimHost<?> other : others()) {
+        for (SimHost<?> other : world.peers(host)) {
             String own =
                     other.disk.files().stream()
                             .filter(file -> file.matches("manifest-[0-9a-f]{16}-[0-9a-f]{16}"))
@@ -77,7 +77,7 @@ final class SnapshotTransferFault {
             newest = own;
         }
         if (!all || newest == null) {
-            world.eventQueue().after(POLL_NANOS, this::awaitCommonSnapshot);
+            world.after(POLL_NANOS, this::awaitCommonSnapshot);
             return;
         }
         snapshotName = newest.substring("manifest-".length());
@@ -85,18 +85,14 @@ final class SnapshotTransferFault {
             cutLinksToFollowers();
         }
         // Give the others time to compact their logs.
-        world.eventQueue().after(10 * POLL_NANOS, host::start);
-    }
-
-    private List<? extends SimHost<?>> others() {
-        return world.hosts().stream().filter(other -> other != host).toList();
+        world.after(10 * POLL_NANOS, host::start);
     }
 
     /**
      * Cuts the links to all followers, so that only the leader can serve chunks until it crashes.
      */
     private void cutLinksToFollowers() {
-        for (SimHost<?> other : others()) {
+        for (SimHost<?> other : world.peers(host)) {
             if (!other.isLeader()) {
                 world.network().cut(host.number, other.number, Long.MAX_VALUE);
                 world.network().cut(other.number, host.number, Long.MAX_VALUE);
@@ -120,7 +116,7 @@ final class SnapshotTransferFault {
                 boolean byDisk = interrupt.how() != Trouble.How.DAMAGE_ON_THE_WAY;
                 if (byDisk && !injected && written == interrupt.chunks()) {
                     injected = true;
-                    world.eventQueue().after(0, this::inject);
+                    world.after(0, this::inject);
                 }
             }
             case FORCE -> unforced = 0;
@@ -139,9 +135,7 @@ final class SnapshotTransferFault {
                 // corrupt one.
                 justifiedRepeats = Math.max(justifiedRepeats, totalRequests() - written);
             }
-            boolean peerIsUp =
-                    world.hosts().stream().anyMatch(one -> one.id.equals(to) && one.isUp());
-            justifiedRepeats += peerIsUp ? 0 : 1;
+            justifiedRepeats += world.host(to).isUp() ? 0 : 1;
         }
     }
 
@@ -160,30 +154,24 @@ final class SnapshotTransferFault {
             return frame;
         }
         injected = true;
-        world.coverage().count(Trouble.Interrupt.DISTURBED);
+        world.count(Trouble.Interrupt.DISTURBED);
         unnoticed = true;
         justifiedRepeats = totalRequests() - written;
         corruptOffset = chunk.offset();
         Payload payload = payloads.getFirst();
-        byte[] bytes = new byte[payload.size()];
-        payload.bytes().buffer().get(bytes);
+        byte[] bytes = payload.bytes().toArray();
         bytes[world.bitRot().below(bytes.length)] ^= 1;
         return new Frame(
                 frame.group(), chunk, List.of(new Payload(payload.kind(), Bytes.copyOf(bytes))));
     }
 
     private void inject() {
-        world.coverage().count(Trouble.Interrupt.DISTURBED);
+        world.count(Trouble.Interrupt.DISTURBED);
         justifiedRepeats += totalRequests() - written;
-        long down = world.setup().core().electionTimeoutMin();
+        long down = world.electionTimeout();
         switch (interrupt.how()) {
-            case CONNECTION -> {
-                for (SimHost<?> other : others()) {
-                    world.network().reset(host.number, other.number);
-                    host.connectionLost(other.id);
-                    other.connectionLost(host.id);
-                }
-            }
+            case CONNECTION ->
+                    world.peers(host).forEach(other -> world.network().reset(host, other));
             case PROCESS -> host.crashAndRestart(false, down);
             case POWER -> {
                 justifiedRepeats += unforced;
@@ -191,7 +179,7 @@ final class SnapshotTransferFault {
             }
             case LEADER -> {
                 world.network().heal();
-                others().stream()
+                world.peers(host).stream()
                         .filter(SimHost::isLeader)
                         .forEach(leader -> leader.crashAndRestart(false, 4 * down));
             }
@@ -227,7 +215,7 @@ final class SnapshotTransferFault {
             return;
         }
         ended = true;
-        host.crashPoints.setTransferFault(null);
+        host.crashPoints.transferFault = null;
         Coverage coverage = world.coverage();
         coverage.count(Trouble.Interrupt.CHUNKS, requestCounts.size());
         if (!injected) {
@@ -239,7 +227,7 @@ final class SnapshotTransferFault {
         boolean missed = corruptOffset >= 0 && requestCounts.getOrDefault(corruptOffset, 0) < 2;
         coverage.count(Trouble.Interrupt.UNNOTICED, missed ? 1 : 0);
         String file = "snapshot-" + name;
-        for (SimHost<?> other : others()) {
+        for (SimHost<?> other : world.peers(host)) {
             if (other.disk.has(file)) {
                 boolean identical =
                         haveSameChunks(host.disk.contents(file), other.disk.contents(file));

@@ -1,8 +1,7 @@
 package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Member;
-import io.jangada.sim.check.InvariantOracle;
-import io.jangada.sim.world.Coverage;
+import io.jangada.node.storage.Opening;
 
 import java.util.TreeMap;
 
@@ -10,38 +9,38 @@ import java.util.TreeMap;
  * I27: a member that reports that it has caught up, and so may serve its local state, has applied
  * everything that was committed before it started. That includes every acknowledged write.
  */
-final class StartupCheck {
-    private record Start(MonitoredStateMachine<?> machine, long committed) {}
+final class StartupCheck implements Extension {
+    private final SimWorld<?> world;
 
-    private final InvariantOracle oracle;
-    private final Coverage coverage;
+    /**
+     * By host number: the commit index at the start, until the gate opens. The applied index only
+     * grows.
+     */
+    private final TreeMap<Integer, Long> closed = new TreeMap<>();
 
-    /** By host number: the starts whose gate has not opened. The applied index only grows. */
-    private final TreeMap<Integer, Start> closed = new TreeMap<>();
-
-    StartupCheck(InvariantOracle oracle, Coverage coverage) {
-        this.oracle = oracle;
-        this.coverage = coverage;
+    StartupCheck(SimWorld<?> world) {
+        this.world = world;
     }
 
-    void started(SimHost<?> host, MonitoredStateMachine<?> machine) {
-        closed.put(host.number, new Start(machine, oracle.committed()));
+    @Override
+    public void onRecovered(SimHost<?> host, Opening.Recovered recovered) {
+        closed.put(host.number, world.oracle().committed());
     }
 
-    /** Called after each run of any agent of the host's member. */
-    void check(SimHost<?> host) {
+    @Override
+    public void onAgentRun(SimHost<?> host) {
         Member<?> member = host.member();
-        Start start = member != null && member.hasCaughtUp() ? closed.remove(host.number) : null;
-        if (start == null) {
+        Long committed = member != null && member.hasCaughtUp() ? closed.remove(host.number) : null;
+        if (committed == null) {
             return;
         }
-        coverage.count("start-up gate opened");
-        long applied = start.machine().appliedIndex();
-        if (applied < start.committed()) {
-            oracle.report(
+        world.count("start-up gate opened");
+        long applied = host.monitor().appliedIndex();
+        if (applied < committed) {
+            world.report(
                     "I27",
                     "%s serves its state at entry %d, but entry %d was committed before it started"
-                            .formatted(host.id, applied, start.committed()));
+                            .formatted(host.id, applied, committed));
         }
     }
 }

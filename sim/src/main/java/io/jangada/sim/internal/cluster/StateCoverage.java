@@ -7,9 +7,10 @@ import io.jangada.sim.world.Coverage;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Measures which abstract cluster states and role transitions a run reaches. An abstract state
@@ -19,48 +20,34 @@ import java.util.List;
 final class StateCoverage {
     private static final List<String> ROLE_NAMES =
             List.of("start", "follower", "pre-candidate", "candidate", "leader");
-    private static final int ROLE_COUNT = ROLE_NAMES.size();
 
-    private final List<@Nullable Status> members = new ArrayList<>();
-    private final List<Class<?>> events = new ArrayList<>();
-    private long[] steps = new long[0];
+    /** The roles are indexes into {@link #ROLE_NAMES}. */
+    private record Transition(int before, Class<?> input, int after) {
+        String label() {
+            return "step %s, %s, %s"
+                    .formatted(
+                            ROLE_NAMES.get(before), input.getSimpleName(), ROLE_NAMES.get(after));
+        }
+    }
+
+    private final List<@Nullable Status> members;
+    private final Map<Transition, Long> transitions = new LinkedHashMap<>();
     private final Coverage coverage;
 
     StateCoverage(int members, Coverage coverage) {
         this.coverage = coverage;
-        for (int i = 0; i < members; i++) {
-            this.members.add(null);
-        }
+        this.members = Arrays.asList(new Status[members]);
     }
 
     void stepped(int member, Input input, Status now) {
         Status before = members.get(member);
         int was = before == null ? 0 : number(before.role());
-        int slot = slot(event(input), was, number(now.role()));
-        steps[slot]++;
+        Object event = input instanceof Input.Receive receive ? receive.message() : input;
+        transitions.merge(new Transition(was, event.getClass(), number(now.role())), 1L, Long::sum);
         if (!now.equals(before)) {
             members.set(member, now);
             recordClusterState();
         }
-    }
-
-    /** Returns the number of the input's type. Types are numbered as they first occur. */
-    private int event(Input input) {
-        Class<?> kind =
-                input instanceof Input.Receive(var from, var message)
-                        ? message.getClass()
-                        : input.getClass();
-        int event = events.indexOf(kind);
-        if (event < 0) {
-            event = events.size();
-            events.add(kind);
-            steps = Arrays.copyOf(steps, events.size() * ROLE_COUNT * ROLE_COUNT);
-        }
-        return event;
-    }
-
-    private static int slot(int event, int before, int after) {
-        return (event * ROLE_COUNT + before) * ROLE_COUNT + after;
     }
 
     private static int number(Standing role) {
@@ -81,23 +68,7 @@ final class StateCoverage {
      * Adds the transitions to the coverage, each as the role before, the input and the role after.
      */
     void publishTransitions() {
-        for (int event = 0; event < events.size(); event++) {
-            for (int before = 0; before < ROLE_COUNT; before++) {
-                for (int after = 0; after < ROLE_COUNT; after++) {
-                    long times = steps[slot(event, before, after)];
-                    if (times > 0) {
-                        String what = events.get(event).getSimpleName();
-                        coverage.count(
-                                "step %s, %s, %s"
-                                        .formatted(
-                                                ROLE_NAMES.get(before),
-                                                what,
-                                                ROLE_NAMES.get(after)),
-                                times);
-                    }
-                }
-            }
-        }
+        transitions.forEach((transition, times) -> coverage.count(transition.label(), times));
     }
 
     private void recordClusterState() {

@@ -23,19 +23,23 @@ record WitnessObserver<R>(SimWorld<R> world, SimHost<R> host) implements Observe
 
     @Override
     public void stepping(Raft raft, Input input) {
-        world.witness().stepping(host.id, world.eventQueue().now(), raft, input);
+        world.witness.stepping(host.id, world.now(), raft, input);
     }
 
     @Override
     public void stepped(Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
-        world.witness().stepped(host.id, raft, input, outputs);
-        world.stepped(host, raft, input, payloads, outputs);
-        world.witness().checked(world.oracle());
+        world.witness.stepped(host.id, raft, input, outputs);
+        world.stepped(host, new CoreStep(raft, input, payloads, outputs));
+        world.witness.checked(world.oracle());
     }
 
     @Override
     public void repaired(Raft raft, RepairInput input, List<Output> outputs) {
-        world.repaired(host, raft, input, outputs);
+        world.trace(host.id, "repairs:", input, outputs);
+        world.oracle().repaired(host.id, raft, input, outputs);
+        if (outputs.stream().anyMatch(Output.Append.class::isInstance)) {
+            world.count("damaged entry discarded");
+        }
     }
 
     @Override

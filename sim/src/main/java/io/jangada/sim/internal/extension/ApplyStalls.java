@@ -2,18 +2,17 @@ package io.jangada.sim.internal.extension;
 
 import io.jangada.node.Frame;
 import io.jangada.node.Member;
-import io.jangada.node.storage.Payload;
 import io.jangada.raft.Input;
 import io.jangada.raft.Message;
-import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
 import io.jangada.raft.Status;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Stalls apply threads, one accident after another, and meanwhile invites the decisions that {@link
@@ -41,7 +40,7 @@ public final class ApplyStalls<R> implements Extension {
     public ApplyStalls(SimWorld<R> world) {
         this.world = world;
         this.choice = world.choice("apply stalls");
-        this.timeoutNanos = world.setup().core().electionTimeoutMin();
+        this.timeoutNanos = world.electionTimeout();
         this.turn = choice.below(Accident.values().length);
     }
 
@@ -56,11 +55,11 @@ public final class ApplyStalls<R> implements Extension {
     }
 
     private void after(int timeouts, Runnable work) {
-        world.eventQueue().after(timeouts * timeoutNanos, work);
+        world.after(timeouts * timeoutNanos, work);
     }
 
     private void next() {
-        if (world.eventQueue().now() + (STALL + 1) * timeoutNanos >= world.setup().troubled()) {
+        if (world.now() + (STALL + 1) * timeoutNanos >= world.setup().troubled()) {
             return;
         }
         world.hosts().stream().filter(SimHost::isLeader).findFirst().ifPresent(this::inject);
@@ -69,10 +68,9 @@ public final class ApplyStalls<R> implements Extension {
 
     private void inject(SimHost<R> leader) {
         Accident accident = Accident.values()[turn++ % Accident.values().length];
-        List<SimHost<R>> others =
-                world.hosts().stream().filter(host -> !host.equals(leader)).toList();
+        List<SimHost<R>> others = world.peers(leader);
         world.trace("!", accident);
-        world.coverage().count("apply stalls");
+        world.count("apply stalls");
         transferred = false;
         if (others.isEmpty()) {
             stall(leader, STALL);
@@ -86,7 +84,7 @@ public final class ApplyStalls<R> implements Extension {
             }
             case TRANSFER_TO_STALLED -> {
                 stall(victim, STALL);
-                after(6, () -> transfer(leader, victim));
+                after(6, () -> leader.transferLeadership(victim));
             }
             case FAILOVER_BESIDE_STALLED -> {
                 stall(victim, STALL);
@@ -105,43 +103,29 @@ public final class ApplyStalls<R> implements Extension {
     }
 
     private void stall(SimHost<R> host, int timeouts) {
-        host.stallApplyUntil(world.eventQueue().now() + timeouts * timeoutNanos);
+        host.stallApplyUntil(world.now() + timeouts * timeoutNanos);
         world.find(ProgressCheck.class).ifPresent(check -> check.onStalled(host));
-    }
-
-    private void transfer(SimHost<R> leader, SimHost<R> target) {
-        Member<R> member = leader.member();
-        if (member != null) {
-            var unused = member.transferLeadership(target.id);
-        }
     }
 
     private void expectHandOver(SimHost<R> leader) {
         if (hasBacklog(leader)) {
             long leaders = world.leaders();
-            after(
+            requireAfter(
                     STALL - 2,
-                    () ->
-                            require(
-                                    transferred || !leader.isLeader() || world.leaders() != leaders,
-                                    "Q4",
-                                    leader.id
-                                            + " kept the leadership while only its own state"
-                                            + " machine was stuck"));
+                    () -> transferred || !leader.isLeader() || world.leaders() != leaders,
+                    "Q4",
+                    leader.id + " kept the leadership while only its own state machine was stuck");
         }
     }
 
     private void expectNoHandOver() {
         if (world.hosts().stream().allMatch(ApplyStalls::hasBacklog)) {
             transferred = false;
-            after(
+            requireAfter(
                     STALL - 2,
-                    () ->
-                            require(
-                                    !transferred,
-                                    "Q4",
-                                    "the leader handed over although all members were equally"
-                                            + " slow"));
+                    () -> !transferred,
+                    "Q4",
+                    "the leader handed over although all members were equally slow");
         }
     }
 
@@ -149,13 +133,11 @@ public final class ApplyStalls<R> implements Extension {
         if (leader.isLeader()) {
             campaigned = false;
             leader.crashAndRestart(false, (STALL - 2) * timeoutNanos);
-            after(
+            requireAfter(
                     STALL - 3,
-                    () ->
-                            require(
-                                    campaigned,
-                                    "Q5",
-                                    "no member campaigned while all were behind in applying"));
+                    () -> campaigned,
+                    "Q5",
+                    "no member campaigned while all were behind in applying");
         }
     }
 
@@ -168,20 +150,23 @@ public final class ApplyStalls<R> implements Extension {
         return status.lastApplied() < Math.min(status.commitIndex(), status.durableIndex());
     }
 
-    private void require(boolean holds, String rule, String violation) {
+    private void requireAfter(int timeouts, BooleanSupplier holds, String rule, String violation) {
         boolean undisturbed =
                 world.faults().isEmpty()
                         && !world.setup().changes()
                         && world.hosts().stream().allMatch(host -> host.takesShortcuts);
-        if (undisturbed && !holds) {
-            world.oracle().report(rule, violation);
-        }
+        after(
+                timeouts,
+                () -> {
+                    if (undisturbed && !holds.getAsBoolean()) {
+                        world.report(rule, violation);
+                    }
+                });
     }
 
     @Override
-    public void onStep(
-            SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
-        transferred |= input instanceof Input.Transfer;
+    public void onStep(SimHost<?> host, CoreStep step) {
+        transferred |= step.input() instanceof Input.Transfer;
     }
 
     @Override

@@ -7,12 +7,13 @@ import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Payload;
-import io.jangada.raft.Input;
 import io.jangada.raft.Members;
-import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
+import io.jangada.sim.internal.cluster.CoreStep;
+import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.Release;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
@@ -28,7 +29,7 @@ import java.util.TreeSet;
  * Checks V1 to V4, the invariants of the cluster version and of removed ids, during a {@link
  * RollingUpgrade}. It reads the log and the snapshots with its own code, not the product's.
  */
-final class ClusterVersionCheck {
+final class ClusterVersionCheck implements Extension {
     /** The coverage counter of a run in which a raise was committed. */
     private static final String RAISED = "cluster version raised";
 
@@ -55,9 +56,9 @@ final class ClusterVersionCheck {
     private long checkedIndex;
     private Members committed;
 
-    ClusterVersionCheck(SimWorld<?> world, Members first) {
+    ClusterVersionCheck(SimWorld<?> world) {
         this.world = world;
-        this.committed = first;
+        this.committed = world.founders();
         this.running = new Release[world.hosts().size()];
         this.allowedUntil = new long[running.length];
         Arrays.fill(running, Release.OLD);
@@ -69,22 +70,22 @@ final class ClusterVersionCheck {
         return !proposedRaises.isEmpty();
     }
 
-    void onStart(SimHost<?> host, Release release) {
-        running[host.number] = release;
+    @Override
+    public void onRecovered(SimHost<?> host, Opening.Recovered recovered) {
+        running[host.number] = host.release;
     }
 
-    void onCrash(SimHost<?> host) {
+    @Override
+    public void onCrash(SimHost<?> host) {
         if (running[host.number] == Release.NEW) {
-            allowedUntil[host.number] = world.eventQueue().now();
+            allowedUntil[host.number] = world.now();
         }
     }
 
-    /** Called after each step of a member's core. */
-    void onStep(
-            SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
-        if (input instanceof Input.Propose
-                && isRaise(payloads.getFirst())
-                && outputs.stream().anyMatch(Output.Append.class::isInstance)) {
+    @Override
+    public void onStep(SimHost<?> host, CoreStep step) {
+        Raft raft = step.raft();
+        if (step.proposedCommand() instanceof NodeCommand.RaiseVersion) {
             long index = raft.status().lastLogIndex();
             proposedRaises.add(new EntryId(index, raft.term(index)));
             raft.members().all().forEach(member -> checkAllows(host, member));
@@ -95,19 +96,13 @@ final class ClusterVersionCheck {
         }
     }
 
-    private static boolean isRaise(Payload payload) {
-        return EntryCodec.decode(payload) instanceof NodeCommand.RaiseVersion;
-    }
-
     private static boolean isNodeCommand(Payload payload) {
         return EntryCodec.decode(payload) instanceof NodeCommand;
     }
 
     private void checkAllows(SimHost<?> leader, ServerId member) {
-        SimHost<?> host = world.hosts().get((int) member.value() - 1);
-        long attemptStart =
-                world.eventQueue().now()
-                        - ELECTION_TIMEOUTS_PER_ATTEMPT * world.setup().core().electionTimeoutMin();
+        SimHost<?> host = world.host(member);
+        long attemptStart = world.now() - ELECTION_TIMEOUTS_PER_ATTEMPT * world.electionTimeout();
         boolean allows = host.isUp() && running[host.number] == Release.NEW;
         boolean absent =
                 leader.bootGuard != null
@@ -120,7 +115,7 @@ final class ClusterVersionCheck {
     private void onCommitted(Raft raft, long index) {
         if (index < raisedAt && proposedRaises.contains(new EntryId(index, raft.term(index)))) {
             raisedAt = index;
-            world.coverage().count(RAISED);
+            world.count(RAISED);
         }
         Members next = raft.members(index);
         if (index > raisedAt && !next.equals(committed)) {
@@ -138,7 +133,7 @@ final class ClusterVersionCheck {
     }
 
     /** Until a raise is proposed, members send only what the old release reads. */
-    void onSend(SimHost<?> from, ServerId to, Frame frame) {
+    void checkFormat(SimHost<?> from, ServerId to, Frame frame) {
         if (isRaiseProposed() || frame.payloads().isEmpty()) {
             return;
         }
@@ -185,7 +180,8 @@ final class ClusterVersionCheck {
     }
 
     /** Checks a member's version and removed ids against the index that it has applied. */
-    void onAgentRun(SimHost<?> host) {
+    @Override
+    public void onAgentRun(SimHost<?> host) {
         Member<?> member = host.member();
         if (member == null) {
             return;
@@ -210,6 +206,6 @@ final class ClusterVersionCheck {
     }
 
     private void report(String invariant, String format, Object first, Object second) {
-        world.oracle().report(invariant, format.formatted(first, second));
+        world.report(invariant, format.formatted(first, second));
     }
 }

@@ -15,6 +15,7 @@ import io.jangada.raft.Message;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.internal.cluster.BootHandshakes;
+import io.jangada.sim.internal.cluster.DiskFaultModel;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
@@ -22,8 +23,6 @@ import io.jangada.sim.world.Trouble;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -91,16 +90,12 @@ public final class DiskRollbacks implements Extension {
 
     private static boolean corrupts(Trouble fault) {
         return fault instanceof Trouble.Rot
-                || (fault instanceof Trouble.DiskFault disk
-                        && switch (disk.fault()) {
-                            case LOST, MISDIRECTED, STALE -> true;
-                            default -> false;
-                        });
+                || (fault instanceof Trouble.DiskFault disk && DiskFaultModel.isSilent(disk));
     }
 
     private void nextEpisode() {
         SimHost<?> host = world.hosts().get(choice.below(world.hosts().size()));
-        if (world.eventQueue().now() >= world.setup().troubled()) {
+        if (!world.isFaultPhase()) {
             return;
         }
         if (!host.isUp()
@@ -129,7 +124,7 @@ public final class DiskRollbacks implements Extension {
      * Whether all peers have accepted the disk of {@code claim}, at least this many boots later.
      */
     private boolean hasEveryPeerSeen(SimHost<?> host, BootClaim claim, int bootsLater) {
-        return peers(host).stream()
+        return world.peers(host).stream()
                 .map(peer -> handshakes.accepted(host, peer))
                 .allMatch(seen ->
                         seen != null
@@ -142,18 +137,18 @@ public final class DiskRollbacks implements Extension {
         BootClaim then = handshakes.guard(host).claim();
         // With these starts, the copy's epoch can equal or exceed the one that the peers remember.
         for (int left = choice.below(EXTRA_BOOTS_MAX); left > 0; left--) {
-            BootGuard unused = boot(older, handshakes.identity(host));
+            handshakes.bootSpare(older, handshakes.identity(host));
         }
-        host.crashAndRestart(false, choice.between(1, electionTimeout()));
+        host.crashAndRestart(false, choice.between(1, world.electionTimeout()));
         await(() -> hasEveryPeerSeen(host, then, 1), () -> replace(host, Kind.ROLLED_BACK, older));
     }
 
     private void runClone(SimHost<?> host) {
         SimDisk disk = host.disk.copy();
-        BootGuard clone = boot(disk, handshakes.identity(host));
+        BootGuard clone = handshakes.bootSpare(disk, handshakes.identity(host));
         await(
                 () -> {
-                    peers(host).stream()
+                    world.peers(host).stream()
                             .filter(peer -> handshakes.isOpen(host, peer))
                             .forEach(peer -> helloOfSecondCopy(host, clone, peer, "a clone"));
                     return clone.isRefused();
@@ -169,25 +164,17 @@ public final class DiskRollbacks implements Extension {
         Identity foreign =
                 Identity.expected(
                         OTHER_CLUSTER_ID, host.id, choice.bits() | 1, own.initialCluster());
-        Opening unused = Recovery.open(other, foreign, false, world.setup().limits());
+        Recovery.open(other, foreign, false, world.setup().limits());
         if (host.open(other.copy()) instanceof Opening.Recovered) {
-            world.oracle().report("B3", host.id + " started on a disk of another cluster");
+            world.report("B3", host.id + " started on a disk of another cluster");
         }
-        BootGuard earlier =
-                boot(
-                        emptyDisk(),
-                        Identity.expected(
-                                own.clusterId(),
-                                host.id,
-                                foreign.incarnation(),
-                                own.initialCluster()));
+        BootGuard earlier = handshakes.bootInPlaceOf(host, emptyDisk(), foreign.incarnation());
         earlier.updateStatus(/* emptyLog= */ false, /* leads= */ false);
-        for (SimHost<?> peer : peers(host)) {
+        for (SimHost<?> peer : world.peers(host)) {
             if (helloOfSecondCopy(host, earlier, peer, "a foreign disk")
                     && handshakes.guard(peer).planReadmission(host.id)
                             instanceof ReadmissionPlan.Ready) {
-                world.oracle()
-                        .report("B3", peer.id + " would re-admit a foreign log of " + host.id);
+                world.report("B3", peer.id + " would re-admit a foreign log of " + host.id);
             }
         }
         replace(host, Kind.FOREIGN, emptyDisk());
@@ -201,10 +188,10 @@ public final class DiskRollbacks implements Extension {
         }
         Ruling ruling = handshakes.guard(peer).judge(host.id, copy.claim(), 0, true);
         if (ruling instanceof Ruling.Accepted || ruling instanceof Ruling.Readmitted) {
-            world.oracle().report("B3", "%s accepted %s of %s".formatted(peer.id, what, host.id));
+            world.report("B3", "%s accepted %s of %s".formatted(peer.id, what, host.id));
         }
-        world.coverage().count("hello of a second copy not accepted");
-        boolean unused = copy.onRuling(ruling);
+        world.count("hello of a second copy not accepted");
+        copy.onRuling(ruling);
         return true;
     }
 
@@ -212,7 +199,7 @@ public final class DiskRollbacks implements Extension {
     private void replacedCopyRound() {
         SecondCopy copy = replaced;
         if (copy != null) {
-            for (SimHost<?> peer : peers(copy.host())) {
+            for (SimHost<?> peer : world.peers(copy.host())) {
                 BootClaim seen = handshakes.accepted(copy.host(), peer);
                 if (seen != null && seen.readmission() > copy.guard().claim().readmission()) {
                     helloOfSecondCopy(copy.host(), copy.guard(), peer, "the replaced disk");
@@ -224,10 +211,12 @@ public final class DiskRollbacks implements Extension {
 
     private void replace(SimHost<?> host, Kind kind, SimDisk contents) {
         world.trace("!", host.id, "gets a disk that is", kind);
-        world.coverage().count("disk " + kind);
+        world.count("disk " + kind);
         host.crash();
         long readmission = handshakes.guard(host).claim().readmission();
-        replaced = new SecondCopy(host, boot(host.disk.copy(), handshakes.identity(host)));
+        replaced =
+                new SecondCopy(
+                        host, handshakes.bootSpare(host.disk.copy(), handshakes.identity(host)));
         Victim next = new Victim(host, readmission, world.oracle().committed());
         victim = next;
         host.disk.replaceWith(contents);
@@ -235,11 +224,9 @@ public final class DiskRollbacks implements Extension {
             host.durable.discardState();
         }
         world.oracle().diskReplaced(host.id);
-        world.eventQueue().after(choice.between(1, electionTimeout()), host::start);
+        world.after(choice.between(1, world.electionTimeout()), host::start);
         if (choice.happens(0.5)) { // The victim's vote could now elect a member that lags.
-            peers(host).stream()
-                    .filter(SimHost::isLeader)
-                    .forEach(leader -> leader.crashAndRestart(false, 3 * electionTimeout()));
+            crashLeaders();
         }
         later(() -> readmit(next));
     }
@@ -247,7 +234,7 @@ public final class DiskRollbacks implements Extension {
     /** Repeats the operator's command at any other member until the victim has caught up. */
     private void readmit(Victim refused) {
         SimHost<?> host = refused.host();
-        List<SimHost<?>> peers = peers(host);
+        List<? extends SimHost<?>> peers = world.peers(host);
         SimHost<?> peer = peers.get(choice.below(peers.size()));
         Member<?> member = peer.member();
         if (awaitsReadmission(host.number)) {
@@ -263,7 +250,7 @@ public final class DiskRollbacks implements Extension {
             }
         } else if (world.oracle()
                 .hasDurably(host.id, handshakes.guard(host).catchUpPosition().index())) {
-            world.coverage().count("member re-admitted");
+            world.count("member re-admitted");
             victim = null;
             later(this::nextEpisode);
             return;
@@ -273,17 +260,14 @@ public final class DiskRollbacks implements Extension {
 
     /** An election in the middle of a re-admission asks for the victim's vote too early. */
     private void crashLeaderSoon() {
-        if (world.eventQueue().now() < world.setup().troubled() && choice.happens(0.5)) {
-            world.eventQueue()
-                    .after(
-                            choice.between(1, 3 * world.setup().core().heartbeat()),
-                            () ->
-                                    world.hosts().stream()
-                                            .filter(SimHost::isLeader)
-                                            .forEach(leader ->
-                                                    leader.crashAndRestart(
-                                                            false, 3 * electionTimeout())));
+        if (world.isFaultPhase() && choice.happens(0.5)) {
+            world.after(choice.between(1, 3 * world.heartbeat()), this::crashLeaders);
         }
+    }
+
+    private void crashLeaders() {
+        world.leadingHosts()
+                .forEach(host -> host.crashAndRestart(false, 3 * world.electionTimeout()));
     }
 
     private boolean awaitsReadmission(int number) {
@@ -318,38 +302,22 @@ public final class DiskRollbacks implements Extension {
                 };
         if (awaitsReadmission(from.number)
                 || (votes && !world.oracle().hasDurably(from.id, current.committed() + 1))) {
-            world.oracle()
-                    .report(
-                            "B1",
-                            "%s sent %s from a replaced disk, before it was re-admitted and had caught up"
-                                    .formatted(from.id, frame.message()));
+            world.report(
+                    "B1",
+                    "%s sent %s from a replaced disk, before it was re-admitted and had caught up"
+                            .formatted(from.id, frame.message()));
         }
         return true;
-    }
-
-    private BootGuard boot(SimDisk disk, Identity identity) {
-        try {
-            return handshakes.open(disk, identity);
-        } catch (IOException failure) {
-            throw new UncheckedIOException("a disk without faults failed", failure);
-        }
     }
 
     private static SimDisk emptyDisk() {
         return new SimDisk(SimDisk.Faults.NONE, SimDisk.Later.AT_ONCE);
     }
 
-    private List<SimHost<?>> peers(SimHost<?> host) {
-        return world.hosts().stream()
-                .filter(peer -> peer.number != host.number)
-                .<SimHost<?>>map(peer -> peer)
-                .toList();
-    }
-
     /** Runs {@code next} once {@code condition} holds, unless the fault phase ends first. */
     private void await(BooleanSupplier condition, Runnable next) {
         later(() -> {
-            if (world.eventQueue().now() >= world.setup().troubled()) {
+            if (!world.isFaultPhase()) {
                 return;
             }
             if (condition.getAsBoolean()) {
@@ -361,11 +329,7 @@ public final class DiskRollbacks implements Extension {
     }
 
     private void later(Runnable action) {
-        world.eventQueue()
-                .after(choice.between(electionTimeout() / 2, 2 * electionTimeout()), action);
-    }
-
-    private long electionTimeout() {
-        return world.setup().core().electionTimeoutMin();
+        world.after(
+                choice.between(world.electionTimeout() / 2, 2 * world.electionTimeout()), action);
     }
 }

@@ -2,11 +2,7 @@ package io.jangada.sim.internal.extension;
 
 import io.jangada.node.Frame;
 import io.jangada.node.storage.Opening;
-import io.jangada.node.storage.Payload;
-import io.jangada.raft.Input;
-import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
-import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.DurabilityCheck;
 import io.jangada.sim.internal.cluster.DurableHost;
 import io.jangada.sim.internal.cluster.Extension;
@@ -27,9 +23,7 @@ public final class DurableMachines<R> implements Extension {
             SimWorld<R> world, Function<MachineStorage.Host, MachineStorage<R>> storage) {
         TreeMap<Long, Long> states = new TreeMap<>();
         for (SimHost<R> host : world.hosts()) {
-            Choice own = world.choice("machine storage", host.number);
-            DurabilityCheck check = new DurabilityCheck(world, host, states);
-            host.durable = new DurableHost<>(world, host, own, check, storage);
+            host.durable = new DurableHost<>(world, host, states, storage);
             hosts.add(host.durable);
         }
     }
@@ -45,9 +39,8 @@ public final class DurableMachines<R> implements Extension {
     }
 
     @Override
-    public void onStep(
-            SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
-        check(host).onStep(raft, input, outputs);
+    public void onStep(SimHost<?> host, CoreStep step) {
+        check(host).onStep(step);
     }
 
     @Override

@@ -5,21 +5,17 @@ import io.jangada.node.Frame;
 import io.jangada.node.Member;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.Ruling;
-import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.internal.cluster.BootHandshakes;
 import io.jangada.sim.internal.cluster.Extension;
-import io.jangada.sim.internal.cluster.MonitoredStateMachine;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -74,16 +70,15 @@ public final class FoundingAccidents implements Extension {
         host.crash();
         late = host;
         restartsEarly = world.choice("early restart").happens(EARLY_RESTARTS);
-        world.eventQueue()
-                .after(
-                        Math.min(third, LATE_ELECTION_TIMEOUTS * electionTimeout()),
-                        () -> startLate(host));
-        long lostNanos = Math.min(third / 2, LOST_ELECTION_TIMEOUTS * electionTimeout());
-        world.eventQueue().after(choice.between(third, 2 * third), () -> loseDisks(lostNanos));
+        world.after(
+                Math.min(third, LATE_ELECTION_TIMEOUTS * world.electionTimeout()),
+                () -> startLate(host));
+        long lostNanos = Math.min(third / 2, LOST_ELECTION_TIMEOUTS * world.electionTimeout());
+        world.after(choice.between(third, 2 * third), () -> loseDisks(lostNanos));
     }
 
     @Override
-    public void onStarted(SimHost<?> host, Member<?> member, MonitoredStateMachine<?> machine) {
+    public void onStarted(SimHost<?> host, Member<?> member) {
         if (host.equals(late)) {
             late = null;
         }
@@ -94,32 +89,28 @@ public final class FoundingAccidents implements Extension {
         if (late == null) {
             return true;
         }
-        if (from.number < founders.size() && now() < handshakes().founderWaitNanos()) {
-            world.oracle()
-                    .report(
-                            "B4",
-                            "%s sent %s without waiting for the founder %s"
-                                    .formatted(from.id, frame.message(), late.id));
+        if (from.number < founders.size() && world.now() < handshakes().founderWaitNanos()) {
+            world.report(
+                    "B4",
+                    "%s sent %s without waiting for the founder %s"
+                            .formatted(from.id, frame.message(), late.id));
         }
         if (foundedAt == 0 && from.isLeader()) {
-            foundedAt = now();
+            foundedAt = world.now();
             if (restartsEarly) {
                 restartsEarly = false;
-                world.eventQueue()
-                        .after(
-                                choice.spread(1, world.setup().core().heartbeat()),
-                                this::restartFounders);
+                world.after(choice.spread(1, world.heartbeat()), this::restartFounders);
             }
         }
         return true;
     }
 
     private void restartFounders() {
-        world.coverage().count("founders restarted after their first election");
+        world.count("founders restarted after their first election");
         foundedAt = 0;
         for (SimHost<?> host : founders) {
             if (host.isUp()) {
-                host.crashAndRestart(false, world.setup().core().heartbeat());
+                host.crashAndRestart(false, world.heartbeat());
             }
         }
     }
@@ -139,19 +130,16 @@ public final class FoundingAccidents implements Extension {
     private void startLate(SimHost<?> host) {
         boolean undisturbed =
                 !world.setup().changes()
-                        && world.faults().stream().allMatch(fault -> fault.at() > now());
-        if (undisturbed && foundedAt > 0 && now() - foundedAt > 5 * electionTimeout()) {
-            world.coverage().count("cluster founded without a founder");
+                        && world.faults().stream().allMatch(fault -> fault.at() > world.now());
+        if (undisturbed && foundedAt > 0 && world.now() - foundedAt > 5 * world.electionTimeout()) {
+            world.count("cluster founded without a founder");
             if (founders.stream()
                     .map(SimHost::member)
                     .noneMatch(member ->
                             member != null && member.clusterVersion() == ClusterVersion.LATEST)) {
-                world.oracle()
-                        .report(
-                                "V5",
-                                "the absent founder "
-                                        + host.id
-                                        + " holds the version of a new cluster");
+                world.report(
+                        "V5",
+                        "the absent founder " + host.id + " holds the version of a new cluster");
             }
         }
         host.start();
@@ -163,21 +151,19 @@ public final class FoundingAccidents implements Extension {
         while (victims.size() <= survivors.size()) {
             victims.add(survivors.remove(choice.below(survivors.size())));
         }
-        world.coverage().count("majority restarted on empty disks");
+        world.count("majority restarted on empty disks");
         for (SimHost<?> victim : victims) {
             if (victim.isUp()) {
                 world.trace("!", victim.id, "restarts on an empty disk");
                 victim.crashAndRestart(false, lostNanos);
-                new EmptyFounder(victim, survivors, now() + lostNanos).round();
+                new EmptyFounder(victim, survivors, world.now() + lostNanos).round();
             }
         }
         new SecondFoundings(world, handshakes())
                 .startAlone(victims.getFirst(), survivors.getLast());
         // The operator stops a survivor, as the first step of forcing a new cluster.
-        world.eventQueue()
-                .after(
-                        lostNanos / 4,
-                        () -> survivors.getFirst().crashAndRestart(false, lostNanos / 2));
+        world.after(
+                lostNanos / 4, () -> survivors.getFirst().crashAndRestart(false, lostNanos / 2));
     }
 
     /** A founder's machine on an empty disk, under a supervisor. */
@@ -198,48 +184,34 @@ public final class FoundingAccidents implements Extension {
         }
 
         private BootGuard start() {
-            Identity own = handshakes().identity(host);
             Members members = world.config(host.id).members();
-            try {
-                BootGuard started =
-                        handshakes()
-                                .open(
-                                        disk,
-                                        Identity.expected(
-                                                own.clusterId(),
-                                                host.id,
-                                                own.incarnation() ^ 2,
-                                                own.initialCluster()));
-                started.updateLatest(members);
-                started.updateStatus(/* emptyLog= */ true, /* leads= */ false);
-                started.founding().begin(members.all(), handshakes().founderWaitNanos());
-                startedAt = now();
-                return started;
-            } catch (IOException failure) {
-                throw new UncheckedIOException("a disk without faults failed", failure);
-            }
+            long incarnation = handshakes().identity(host).incarnation() ^ 2;
+            BootGuard started = handshakes().bootInPlaceOf(host, disk, incarnation);
+            started.updateLatest(members);
+            started.updateStatus(/* emptyLog= */ true, /* leads= */ false);
+            started.founding().begin(members.all(), handshakes().founderWaitNanos());
+            startedAt = world.now();
+            return started;
         }
 
         void round() {
-            if (now() >= until || host.isUp()) {
+            if (world.now() >= until || host.isUp()) {
                 return;
             }
             if (choice.happens(RESTARTS)) {
                 guard = start();
             }
             founders.stream().filter(peer -> !choice.happens(HELLOS_DELAYED)).forEach(this::hello);
-            boolean early = now() - startedAt < handshakes().founderWaitNanos();
+            boolean early = world.now() - startedAt < handshakes().founderWaitNanos();
             if ((refused && !guard.founding().isRefused())
                     || ((refused || early)
                             && guard.founding().allows(new Message.PreVote(1, 0, 0)))) {
-                world.oracle()
-                        .report(
-                                "B4",
-                                "%s may vote from an empty disk, although a survivor has %s"
-                                        .formatted(
-                                                host.id, refused ? "refused it" : "not answered"));
+                world.report(
+                        "B4",
+                        "%s may vote from an empty disk, although a survivor has %s"
+                                .formatted(host.id, refused ? "refused it" : "not answered"));
             }
-            world.eventQueue().after(world.setup().core().heartbeat(), this::round);
+            world.after(world.heartbeat(), this::round);
         }
 
         private void hello(SimHost<?> peer) {
@@ -260,13 +232,5 @@ public final class FoundingAccidents implements Extension {
 
     private BootHandshakes handshakes() {
         return world.find(BootHandshakes.class).orElseThrow();
-    }
-
-    private long now() {
-        return world.eventQueue().now();
-    }
-
-    private long electionTimeout() {
-        return world.setup().core().electionTimeoutMin();
     }
 }

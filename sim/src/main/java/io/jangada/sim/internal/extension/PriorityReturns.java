@@ -1,16 +1,12 @@
 package io.jangada.sim.internal.extension;
 
 import io.jangada.node.Member;
-import io.jangada.node.storage.Payload;
 import io.jangada.raft.Input;
-import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
 import io.jangada.raft.Status;
+import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
-
-import java.util.List;
 
 /**
  * Whenever the member with the highest priority has led for a while, the operator moves the
@@ -56,49 +52,42 @@ public final class PriorityReturns implements Extension {
     }
 
     private void round() {
-        long now = world.eventQueue().now();
+        long now = world.now();
         if (now >= world.setup().troubled()) {
             return;
         }
-        Member<?> first = preferred.member();
         Member<?> second = deputy.member();
-        if (first == null || second == null) {
+        if (!preferred.isUp() || second == null) {
             leaderSinceNanos = now;
         } else {
-            review(first, second.status(), now);
+            review(second.status(), now);
         }
-        world.eventQueue().after(electionTimeout(), this::round);
+        world.after(world.electionTimeout(), this::round);
     }
 
-    private void review(Member<?> first, Status ofDeputy, long now) {
+    private void review(Status ofDeputy, long now) {
         if (ofDeputy.currentTerm() != term || ofDeputy.leader() == null) {
             term = ofDeputy.currentTerm();
             leaderSinceNanos = now;
         }
         long ledNanos = now - leaderSinceNanos;
         if (preferred.id.equals(ofDeputy.leader())
-                && ledNanos >= SETTLED_ELECTION_TIMEOUTS * electionTimeout()) {
+                && ledNanos >= SETTLED_ELECTION_TIMEOUTS * world.electionTimeout()) {
             settled = true;
-            world.coverage().count("leadership taken from the preferred member");
-            var unused = first.transferLeadership(deputy.id);
+            world.count("leadership taken from the preferred member");
+            preferred.transferLeadership(deputy);
         } else if (settled && deputy.isLeader() && ledNanos > RETURN_NANOS_MAX) {
-            world.oracle()
-                    .report(
-                            "Q7",
-                            "%s still backs off from %s, which had kept the leadership"
-                                    .formatted(deputy.id, preferred.id));
+            world.report(
+                    "Q7",
+                    "%s still backs off from %s, which had kept the leadership"
+                            .formatted(deputy.id, preferred.id));
         }
     }
 
     @Override
-    public void onStep(
-            SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
-        if (host.equals(deputy) && input instanceof Input.Transfer) {
+    public void onStep(SimHost<?> host, CoreStep step) {
+        if (host.equals(deputy) && step.input() instanceof Input.Transfer) {
             settled = false;
         }
-    }
-
-    private long electionTimeout() {
-        return world.setup().core().electionTimeoutMin();
     }
 }

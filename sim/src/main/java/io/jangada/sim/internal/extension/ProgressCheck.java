@@ -2,17 +2,14 @@ package io.jangada.sim.internal.extension;
 
 import io.jangada.node.Frame;
 import io.jangada.node.Member;
-import io.jangada.node.storage.Payload;
 import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
-import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.Extension;
-import io.jangada.sim.internal.cluster.MonitoredStateMachine;
 import io.jangada.sim.internal.cluster.Release;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
@@ -54,12 +51,12 @@ public final class ProgressCheck implements Extension {
 
     public ProgressCheck(SimWorld<?> world) {
         this.world = world;
-        this.timeoutNanos = world.setup().core().electionTimeoutMin();
+        this.timeoutNanos = world.electionTimeout();
         this.observed = world.hosts().stream().map(host -> new Observed()).toList();
     }
 
     @Override
-    public void onStarted(SimHost<?> host, Member<?> member, MonitoredStateMachine<?> machine) {
+    public void onStarted(SimHost<?> host, Member<?> member) {
         Observed seen = observed.get(host.number);
         seen.exempt |= !host.takesShortcuts || host.release == Release.OLD;
         seen.commits.clear();
@@ -69,27 +66,27 @@ public final class ProgressCheck implements Extension {
     }
 
     @Override
-    public void onStep(
-            SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
+    public void onStep(SimHost<?> host, CoreStep step) {
         Observed seen = observed.get(host.number);
         if (seen.exempt) {
             return;
         }
-        Status status = raft.status();
+        Input input = step.input();
+        Status status = step.raft().status();
         observe(host, seen, status, input);
         if (status.role() == Standing.LEADER) {
-            checkLeader(host, seen, raft.members(), input);
+            checkLeader(host, seen, step.raft().members(), input);
         }
-        seen.members = raft.members();
+        seen.members = step.raft().members();
         if (seen.behind
                 && input instanceof Input.Receive received
                 && received.message() instanceof Message.TimeoutNow) {
-            world.oracle().report("Q3", host.id + " obeyed a TimeoutNow while it could not apply");
+            world.report("Q3", host.id + " obeyed a TimeoutNow while it could not apply");
         }
         if (!seen.campaigned && status.role() != Standing.FOLLOWER) {
             seen.campaigned = true;
             if (observed.size() == 1 && input instanceof Input.Tick && !host.corrupted) {
-                world.oracle().report("Q6", "the only voter waited for its election timeout");
+                world.report("Q6", "the only voter waited for its election timeout");
             }
         }
     }
@@ -140,16 +137,15 @@ public final class ProgressCheck implements Extension {
         if (!target.exempt
                 && commits.size() == COMMIT_SAMPLES
                 && target.appliedIndex < commits.getFirst()) {
-            world.oracle()
-                    .report(
-                            rule,
-                            "%s %s %s, which had applied index %d when %d was long committed"
-                                    .formatted(
-                                            leader.id,
-                                            action,
-                                            id,
-                                            target.appliedIndex,
-                                            commits.getFirst()));
+            world.report(
+                    rule,
+                    "%s %s %s, which had applied index %d when %d was long committed"
+                            .formatted(
+                                    leader.id,
+                                    action,
+                                    id,
+                                    target.appliedIndex,
+                                    commits.getFirst()));
         }
     }
 
@@ -160,12 +156,11 @@ public final class ProgressCheck implements Extension {
                 && !seen.exempt
                 && seen.behind
                 && seen.tickNanos - seen.leaderKnownAtNanos < 2 * timeoutNanos) {
-            world.oracle()
-                    .report(
-                            "Q3",
-                            from.id
-                                    + " could not apply, and campaigned before the others had their"
-                                    + " turn");
+            world.report(
+                    "Q3",
+                    from.id
+                            + " could not apply, and campaigned before the others had their"
+                            + " turn");
         }
         return true;
     }

@@ -4,7 +4,6 @@ import io.jangada.node.Member;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.Extension;
-import io.jangada.sim.internal.cluster.MonitoredStateMachine;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.world.HealingGoal;
@@ -23,13 +22,11 @@ public final class ReadinessCheck implements Extension, HealingGoal {
 
     /** One process of a host. */
     private static final class Life {
-        final MonitoredStateMachine<?> machine;
         final long committedAtStart;
         boolean wantsLocalState;
         boolean wasReady;
 
-        Life(MonitoredStateMachine<?> machine, long committedAtStart, boolean wantsLocalState) {
-            this.machine = machine;
+        Life(long committedAtStart, boolean wantsLocalState) {
             this.committedAtStart = committedAtStart;
             this.wantsLocalState = wantsLocalState;
         }
@@ -50,15 +47,12 @@ public final class ReadinessCheck implements Extension, HealingGoal {
     }
 
     @Override
-    public void onStarted(SimHost<?> host, Member<?> member, MonitoredStateMachine<?> machine) {
+    public void onStarted(SimHost<?> host, Member<?> member) {
         lives.remove(host.number);
         if (host.isShipped()) {
             lives.put(
                     host.number,
-                    new Life(
-                            machine,
-                            world.oracle().committed(),
-                            choice.happens(ASKS_FOR_LOCAL_STATE)));
+                    new Life(world.oracle().committed(), choice.happens(ASKS_FOR_LOCAL_STATE)));
         }
     }
 
@@ -69,28 +63,26 @@ public final class ReadinessCheck implements Extension, HealingGoal {
         if (life == null || member == null || life.wasReady) {
             return; // The applied index only grows.
         }
-        long applied = life.machine.appliedIndex();
+        long applied = host.monitor().appliedIndex();
         if (member.readiness().isReady()) {
             life.wasReady = true;
             if (applied < life.committedAtStart) {
-                world.oracle()
-                        .report(
-                                "Y1",
-                                "%s is ready at entry %d, but entry %d was committed before it started"
-                                        .formatted(host.id, applied, life.committedAtStart));
+                world.report(
+                        "Y1",
+                        "%s is ready at entry %d, but entry %d was committed before it started"
+                                .formatted(host.id, applied, life.committedAtStart));
             }
         } else if (life.wantsLocalState
                 && !member.hasCaughtUp()
                 && member.loadLocalState().isReady()) {
             life.wantsLocalState = false;
-            world.coverage().count("local state loaded without a quorum");
+            world.count("local state loaded without a quorum");
             long restored = world.oracle().restoredCommitIndex(host.id);
             if (applied < Math.max(1, restored)) {
-                world.oracle()
-                        .report(
-                                "Y3",
-                                "%s offers an empty or half-loaded state at entry %d of %d"
-                                        .formatted(host.id, applied, restored));
+                world.report(
+                        "Y3",
+                        "%s offers an empty or half-loaded state at entry %d of %d"
+                                .formatted(host.id, applied, restored));
             }
         }
     }
@@ -116,6 +108,6 @@ public final class ReadinessCheck implements Extension, HealingGoal {
 
     @Override
     public void onReached() {
-        world.coverage().count("all members ready");
+        world.count("all members ready");
     }
 }

@@ -5,10 +5,6 @@ import io.jangada.node.Member;
 import io.jangada.node.VersionHandshake;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.storage.Opening;
-import io.jangada.node.storage.Payload;
-import io.jangada.raft.Input;
-import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.Release;
@@ -41,32 +37,23 @@ public final class RollingUpgrade implements Extension {
     private final Choice choice;
     private final ClusterVersionCheck check;
     private final boolean stalled;
-    private final Release[] running;
 
     /** Whether the current process of one host has had its hello accepted by that of another. */
     private final boolean[][] connected;
 
-    private RollingUpgrade(SimWorld<?> world, boolean stalled) {
+    /** A stalled upgrade has reached all hosts but one, and goes no further. */
+    public RollingUpgrade(SimWorld<?> world, boolean stalled) {
         this.world = world;
         this.stalled = stalled;
         this.choice = world.choice("upgrade");
-        this.check = new ClusterVersionCheck(world, world.founders());
+        this.check = new ClusterVersionCheck(world);
+        world.add(check);
         int hosts = world.hosts().size();
         world.hosts().forEach(host -> host.release = stalled ? Release.NEW : Release.OLD);
         if (stalled) {
             world.hosts().get(choice.below(world.setup().voters())).release = Release.OLD;
         }
-        this.running = world.hosts().stream().map(host -> host.release).toArray(Release[]::new);
         this.connected = new boolean[hosts][hosts];
-    }
-
-    public static RollingUpgrade complete(SimWorld<?> world) {
-        return new RollingUpgrade(world, false);
-    }
-
-    /** An upgrade that has reached all hosts but one, and goes no further. */
-    public static RollingUpgrade stalled(SimWorld<?> world) {
-        return new RollingUpgrade(world, true);
     }
 
     /** Schedules the operator's steps. */
@@ -80,11 +67,11 @@ public final class RollingUpgrade implements Extension {
         long interval = (long) (UPGRADE_SHARE * length) / (steps.size() + 1);
         long at = interval;
         for (Step step : steps) {
-            world.eventQueue().at(at, () -> execute(step));
-            at += step.overlapsNext() ? choice.between(1, 6 * electionTimeout()) : interval;
+            world.at(at, () -> execute(step));
+            at += step.overlapsNext() ? choice.between(1, 6 * world.electionTimeout()) : interval;
         }
-        SimHost<?> late = world.hosts().get(choice.below(running.length));
-        world.eventQueue().at((long) (TOO_LATE_SHARE * length), () -> goBackTooLate(late));
+        SimHost<?> late = world.hosts().get(choice.below(connected.length));
+        world.at((long) (TOO_LATE_SHARE * length), () -> goBackTooLate(late));
     }
 
     private List<Step> plan() {
@@ -101,7 +88,12 @@ public final class RollingUpgrade implements Extension {
                 }
             }
             if (last && !upgraded.isEmpty() && choice.happens(0.5)) {
-                steps.add(new Step(upgraded.getFirst(), Release.OLD, 10 * electionTimeout(), true));
+                steps.add(
+                        new Step(
+                                upgraded.getFirst(),
+                                Release.OLD,
+                                10 * world.electionTimeout(),
+                                true));
                 steps.add(restart(host, Release.NEW));
                 steps.add(restart(upgraded.getFirst(), Release.NEW));
             } else {
@@ -113,11 +105,7 @@ public final class RollingUpgrade implements Extension {
     }
 
     private Step restart(SimHost<?> host, Release release) {
-        return new Step(host, release, choice.between(1, electionTimeout()), false);
-    }
-
-    private long electionTimeout() {
-        return world.setup().core().electionTimeoutMin();
+        return new Step(host, release, choice.between(1, world.electionTimeout()), false);
     }
 
     private void execute(Step step) {
@@ -125,7 +113,7 @@ public final class RollingUpgrade implements Extension {
             return;
         }
         if (step.release() == Release.OLD) {
-            world.coverage().count("member went back to the old release");
+            world.count("member went back to the old release");
         }
         install(step);
     }
@@ -139,34 +127,15 @@ public final class RollingUpgrade implements Extension {
     private void install(Step step) {
         world.trace("!", step.host().id, "gets release", step.release());
         step.host().release = step.release();
-        step.host().crash();
-        world.eventQueue().after(step.downNanos(), step.host()::start);
+        step.host().crashAndRestart(false, step.downNanos());
     }
 
     @Override
     public void onRecovered(SimHost<?> host, Opening.Recovered recovered) {
-        running[host.number] = host.release;
         for (int other = 0; other < connected.length; other++) {
             connected[host.number][other] = false;
             connected[other][host.number] = false;
         }
-        check.onStart(host, running[host.number]);
-    }
-
-    @Override
-    public void onStep(
-            SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
-        check.onStep(host, raft, input, payloads, outputs);
-    }
-
-    @Override
-    public void onAgentRun(SimHost<?> host) {
-        check.onAgentRun(host);
-    }
-
-    @Override
-    public void onCrash(SimHost<?> host) {
-        check.onCrash(host);
     }
 
     @Override
@@ -176,7 +145,7 @@ public final class RollingUpgrade implements Extension {
 
     @Override
     public boolean onSend(SimHost<?> from, SimHost<?> to, Frame frame) {
-        check.onSend(from, to.id, frame);
+        check.checkFormat(from, to.id, frame);
         return connect(from, to);
     }
 
@@ -187,11 +156,11 @@ public final class RollingUpgrade implements Extension {
     @Override
     public boolean acceptStop(SimHost<?> host, String reason) {
         boolean tooOld =
-                running[host.number] == Release.OLD
+                host.release == Release.OLD
                         && check.isRaiseProposed()
                         && reason.contains("too old");
         if (tooOld) {
-            world.coverage().count("old release stopped at the raised version");
+            world.count("old release stopped at the raised version");
             host.release = Release.NEW;
         }
         return tooOld;
@@ -210,7 +179,7 @@ public final class RollingUpgrade implements Extension {
         VersionSupport support = caller.receiver().versionSupport();
         int applied = caller.clusterVersion();
         if (VersionHandshake.check(host.id, callee.receiver(), from.id, support, applied) != null) {
-            world.coverage().count("hello refused for its version");
+            world.count("hello refused for its version");
             return false;
         }
         check.onHelloAccepted(from, host);

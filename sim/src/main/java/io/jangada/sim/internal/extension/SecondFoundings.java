@@ -2,7 +2,6 @@ package io.jangada.sim.internal.extension;
 
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.Ruling;
-import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.disk.SimDisk;
@@ -10,8 +9,6 @@ import io.jangada.sim.internal.cluster.BootHandshakes;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 
 /**
@@ -43,7 +40,7 @@ final class SecondFoundings {
                     if (!handshakes.isReachable(host, caller)) {
                         return;
                     }
-                    world.coverage().count("sole founder called by its grown cluster");
+                    world.count("sole founder called by its grown cluster");
                     if (handshakes
                                     .guard(caller)
                                     .judge(host.id, sameId.claim(), 0, /* verified= */ false)
@@ -60,7 +57,7 @@ final class SecondFoundings {
                             host,
                             "was restored, and a stray member stops it");
                 };
-        world.eventQueue().after(choice.between(0, handshakes.founderWaitNanos()), call);
+        world.after(choice.between(0, handshakes.founderWaitNanos()), call);
     }
 
     /**
@@ -72,8 +69,8 @@ final class SecondFoundings {
         BootGuard second = start(late, founders, /* emptyLog= */ true);
         BootGuard partner = start(wiped, founders, /* emptyLog= */ true);
         second.onAcceptedBy(wiped.id);
-        var unused = second.judge(wiped.id, partner.claim(), 0, /* verified= */ true);
-        world.coverage().count("two histories met");
+        second.judge(wiped.id, partner.claim(), 0, /* verified= */ true);
+        world.count("two histories met");
         BootGuard first = handshakes.guard(survivor);
         require(!accepts(first, late, second), "B6", survivor, "accepts the second history");
         require(!accepts(second, survivor, first), "B6", late, "accepts the first history");
@@ -87,29 +84,19 @@ final class SecondFoundings {
 
     /** Boots a new disk, which has entries on return. */
     private BootGuard start(SimHost<?> host, Members members, boolean emptyLog) {
-        Identity own = handshakes.identity(host);
-        try {
-            BootGuard guard =
-                    handshakes.open(
-                            new SimDisk(SimDisk.Faults.NONE, SimDisk.Later.AT_ONCE),
-                            Identity.expected(
-                                    own.clusterId(),
-                                    host.id,
-                                    own.incarnation() ^ 2,
-                                    own.initialCluster()));
-            guard.updateLatest(members);
-            guard.updateStatus(emptyLog, /* leads= */ false);
-            guard.founding().begin(List.of(), handshakes.founderWaitNanos());
-            guard.updateStatus(/* emptyLog= */ false, /* leads= */ false);
-            return guard;
-        } catch (IOException failure) {
-            throw new UncheckedIOException("a disk without faults failed", failure);
-        }
+        SimDisk disk = new SimDisk(SimDisk.Faults.NONE, SimDisk.Later.AT_ONCE);
+        long incarnation = handshakes.identity(host).incarnation() ^ 2;
+        BootGuard guard = handshakes.bootInPlaceOf(host, disk, incarnation);
+        guard.updateLatest(members);
+        guard.updateStatus(emptyLog, /* leads= */ false);
+        guard.founding().begin(List.of(), handshakes.founderWaitNanos());
+        guard.updateStatus(/* emptyLog= */ false, /* leads= */ false);
+        return guard;
     }
 
     private void require(boolean holds, String rule, SimHost<?> host, String violation) {
         if (!holds) {
-            world.oracle().report(rule, host.id + " " + violation);
+            world.report(rule, host.id + " " + violation);
         }
     }
 }

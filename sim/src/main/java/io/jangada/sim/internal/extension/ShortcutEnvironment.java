@@ -1,6 +1,5 @@
 package io.jangada.sim.internal.extension;
 
-import io.jangada.node.ReadMode;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.SimHost;
@@ -42,11 +41,7 @@ public final class ShortcutEnvironment implements Extension {
     /** The peers of a crashed process see its connections close. */
     @Override
     public void onCrash(SimHost<?> crashed) {
-        for (SimHost<?> peer : world.hosts()) {
-            if (peer.number != crashed.number) {
-                close(peer, crashed);
-            }
-        }
+        world.peers(crashed).forEach(peer -> close(peer, crashed));
     }
 
     /** Most cuts close the link's connections, although both of its members keep running. */
@@ -56,23 +51,15 @@ public final class ShortcutEnvironment implements Extension {
             close(to, from);
         }
         if (world.areLeaseReadsSafe() && leaseUse != LeaseUse.NEVER && from.isLeader()) {
-            long timeout = world.setup().core().electionTimeoutMin();
-            world.eventQueue().after(choice.between(timeout / 2, timeout), () -> leaseRead(from));
+            long timeout = world.electionTimeout();
+            world.after(choice.between(timeout / 2, timeout), from::readByLease);
         }
     }
 
     private void close(SimHost<?> observer, SimHost<?> peer) {
         Setup.Pace pace = world.setup().pace();
-        world.eventQueue()
-                .after(
-                        choice.spread(pace.netMin(), pace.netMax()),
-                        () -> observer.connectionLost(peer.id));
-    }
-
-    private void leaseRead(SimHost<?> host) {
-        var member = host.member();
-        if (member != null) {
-            var unused = member.read(ReadMode.LEASE);
-        }
+        world.after(
+                choice.spread(pace.netMin(), pace.netMax()),
+                () -> observer.connectionLost(peer.id));
     }
 }

@@ -5,12 +5,10 @@ import io.jangada.node.Member;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
-import io.jangada.node.storage.Payload;
 import io.jangada.raft.Input;
-import io.jangada.raft.Output;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
@@ -55,20 +53,19 @@ public final class StoreDamageInjector implements Extension, HealingGoal {
     @Override
     public void begin() {
         world.addHealingGoal(this);
-        scheduleDamage();
+        world.repeatDuringFaults(choice, INTERVAL_MAX_NANOS, this::damageSomeHosts);
         if (world.choice("store patches").happens(0.3)
                 && !world.setup().changes()
                 && world.hosts().size() > 1) {
             world.hosts().forEach(host -> of(host).allowPatches());
             return;
         }
-        world.eventQueue()
-                .at(
-                        world.setup().troubled(),
-                        () ->
-                                world.hosts().stream()
-                                        .filter(host -> !isExpendable(host))
-                                        .forEach(host -> of(host).clear()));
+        world.at(
+                world.setup().troubled(),
+                () ->
+                        world.hosts().stream()
+                                .filter(host -> !isExpendable(host))
+                                .forEach(host -> of(host).clear()));
     }
 
     /** Whether the cluster can do without this host's store, whatever the other faults do. */
@@ -76,19 +73,8 @@ public final class StoreDamageInjector implements Extension, HealingGoal {
         return !world.setup().changes() && host.number < (world.hosts().size() - 1) / 2;
     }
 
-    private void scheduleDamage() {
-        long at = world.eventQueue().now() + choice.between(1, INTERVAL_MAX_NANOS);
-        if (at < world.setup().troubled()) {
-            world.eventQueue()
-                    .at(
-                            at,
-                            () -> {
-                                world.hosts().stream()
-                                        .filter(host -> choice.happens(0.5))
-                                        .forEach(this::damage);
-                                scheduleDamage();
-                            });
-        }
+    private void damageSomeHosts() {
+        world.hosts().stream().filter(host -> choice.happens(0.5)).forEach(this::damage);
     }
 
     private void damage(SimHost<?> host) {
@@ -118,9 +104,8 @@ public final class StoreDamageInjector implements Extension, HealingGoal {
     }
 
     @Override
-    public void onStep(
-            SimHost<?> host, Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
-        if (input instanceof Input.SnapshotReceived || of(host).isNeeded()) {
+    public void onStep(SimHost<?> host, CoreStep step) {
+        if (step.input() instanceof Input.SnapshotReceived || of(host).isNeeded()) {
             mayStopServing.add(host.id);
         }
     }
@@ -132,10 +117,7 @@ public final class StoreDamageInjector implements Extension, HealingGoal {
                 && of(host).isPresent()
                 && !mayStopServing.contains(host.id)
                 && member.readiness().reason().contains("replacing its damaged store")) {
-            world.oracle()
-                    .report(
-                            "J1",
-                            host.id + " stopped serving, but no peer has offered it a snapshot");
+            world.report("J1", host.id + " stopped serving, but no peer has offered it a snapshot");
         }
     }
 
@@ -144,16 +126,14 @@ public final class StoreDamageInjector implements Extension, HealingGoal {
         if (PeerCodec.decode(frame) instanceof PeerMessage.Repair repair
                 && repair.message() instanceof RepairMessage.TurnResponse response
                 && response.granted()) {
-            long now = from.clock.read(world.eventQueue().now());
+            long now = from.clock.read(world.now());
             Grant last = lastGrants.put(from.id, new Grant(to.id, now));
             if (last != null
                     && !last.to.equals(to.id)
-                    && now - last.atNanos < world.setup().core().electionTimeoutMin()) {
-                world.oracle()
-                        .report(
-                                "J2",
-                                "%s gave %s a turn during that of %s"
-                                        .formatted(from.id, to.id, last.to));
+                    && now - last.atNanos < world.electionTimeout()) {
+                world.report(
+                        "J2",
+                        "%s gave %s a turn during that of %s".formatted(from.id, to.id, last.to));
             }
         }
         return true;
@@ -184,7 +164,4 @@ public final class StoreDamageInjector implements Extension, HealingGoal {
                 .findFirst()
                 .orElse(null);
     }
-
-    @Override
-    public void onReached() {}
 }

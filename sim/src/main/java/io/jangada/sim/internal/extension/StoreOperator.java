@@ -40,23 +40,9 @@ public final class StoreOperator<R> implements Extension {
 
     @Override
     public void begin() {
-        repeat(4 * SECOND, this::requestSnapshot);
+        world.repeatDuringFaults(choice, 4 * SECOND, this::requestSnapshot);
         if (choice.happens(0.6) && hosts.stream().noneMatch(DurableHost::discardsOwnState)) {
-            repeat(30 * SECOND, this::loseState);
-        }
-    }
-
-    /** Runs {@code action} at random intervals of up to {@code nanos} during the fault phase. */
-    private void repeat(long nanos, Runnable action) {
-        long at = world.eventQueue().now() + choice.between(1, nanos);
-        if (at < world.setup().troubled()) {
-            world.eventQueue()
-                    .at(
-                            at,
-                            () -> {
-                                action.run();
-                                repeat(nanos, action);
-                            });
+            world.repeatDuringFaults(choice, 30 * SECOND, this::loseState);
         }
     }
 
@@ -81,7 +67,7 @@ public final class StoreOperator<R> implements Extension {
                     member.snapshot()
                             .thenAccept(check::onBackup)
                             .exceptionally(thrown -> {
-                                world.oracle().report("I23", "reading a backup threw " + thrown);
+                                world.report("I23", "reading a backup threw " + thrown);
                                 return null;
                             });
         }

@@ -46,6 +46,7 @@ final class EventSchedulerTest {
         while (queue.step(15)) {}
         assertThat(times).containsExactly(10L);
         assertThat(queue.now()).isEqualTo(15);
-        assertThat(queue.size()).isEqualTo(1);
+        assertThat(queue.step(20)).isTrue();
+        assertThat(times).containsExactly(10L, 20L);
     }
 }

@@ -1,5 +1,10 @@
-package io.jangada.sim.seed;
+package io.jangada.sim.nemesis;
 
+import io.jangada.sim.seed.Draw;
+import io.jangada.sim.seed.Family;
+import io.jangada.sim.seed.Scene;
+import io.jangada.sim.seed.SeedRunner;
+import io.jangada.sim.seed.WorkloadKind;
 import io.jangada.sim.storage.RowTally;
 import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.World;
@@ -10,8 +15,6 @@ import java.util.Map;
 /**
  * Scoreboard row 15: disks are wiped, rolled back, cloned or taken from another cluster, during
  * crashes, power cuts and network faults.
- *
- * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
 public final class DiskRollbackRow extends SeededRow {
     /** The number of runs that the row needs to pass. */
@@ -23,7 +26,6 @@ public final class DiskRollbackRow extends SeededRow {
             List.of("disk WIPED", "disk ROLLED_BACK", "disk CLONED", "disk FOREIGN");
     private static final String RUNS = "runs";
     private static final String READMITTED = "member re-admitted";
-    private static final String WRITES = "writes acknowledged";
 
     /** Creates the row with this number of runs. */
     public DiskRollbackRow(int runs) {
@@ -39,13 +41,9 @@ public final class DiskRollbackRow extends SeededRow {
         Scene scene = Draw.scene(family, seed, SeedRunner.FAULT_PHASE_NANOS);
         World.Run run = WorkloadKind.DISK_ROLLBACK.world(scene).run();
         tally.count(RUNS);
-        tally.count(WRITES, run.acknowledged());
         tally.count(READMITTED, run.coverage().of(READMITTED));
-        DISKS.forEach(kind -> tally.count(kind, run.coverage().of(kind)));
-        if (run.violation() != null) {
-            tally.recordViolation(
-                    "%s, seed %d: %s".formatted(family.displayName(), seed, run.violation()));
-        }
+        FaultScenarioRun.record(
+                tally, family.displayName() + ", seed " + seed, run, DISKS.stream());
     }
 
     @Override
@@ -66,6 +64,6 @@ public final class DiskRollbackRow extends SeededRow {
                 DISKS.get(2),
                 DISKS.get(3),
                 READMITTED,
-                WRITES);
+                FaultScenarioRun.WRITES);
     }
 }

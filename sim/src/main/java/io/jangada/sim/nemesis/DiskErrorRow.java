@@ -1,7 +1,11 @@
-package io.jangada.sim.seed;
+package io.jangada.sim.nemesis;
 
+import io.jangada.node.Part;
 import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.load.KeyValueLoad;
+import io.jangada.sim.seed.Draw;
+import io.jangada.sim.seed.Family;
+import io.jangada.sim.seed.Scene;
 import io.jangada.sim.storage.RowTally;
 import io.jangada.sim.storage.ScoreboardRow;
 import io.jangada.sim.world.Trouble;
@@ -11,11 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Scoreboard row 9: the n-th write, fsync or directory fsync of one member fails, for every n.
- *
- * <p>Internal to Jangada: not part of the simulator's API for embedders.
- */
+/** Scoreboard row 9: the n-th write, fsync or directory fsync of one member fails, for every n. */
 public final class DiskErrorRow extends ScoreboardRow {
     private static final long SECOND = 1_000_000_000L;
     private static final long SEED = 3;
@@ -49,10 +49,10 @@ public final class DiskErrorRow extends ScoreboardRow {
      * Runs with one failing operation. Returns false if the run has no operation with this number.
      */
     private boolean run(SimDisk.Kind kind, long number, RowTally tally) {
-        Scene calm = Draw.scene(Family.CALM, SEED, seconds * SECOND).withMembers(3);
+        Scene calm = Draw.scene(Family.CALM, SEED, seconds * SECOND);
         KeyValueLoad.Size busy = new KeyValueLoad.Size(3, 4, SECOND / 20, 256);
         List<Trouble> faults = List.of(new Trouble.NthFault(0, 1, kind, number));
-        World.Run run = new Scene(SEED, calm.setup(), busy, faults).world().run();
+        World.Run run = new Scene(SEED, calm.setup().withMembers(3), busy, faults).world().run();
         if (run.coverage().of("disk fails at a number") == 0) {
             return false;
         }

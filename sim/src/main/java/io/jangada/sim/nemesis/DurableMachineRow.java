@@ -1,5 +1,9 @@
-package io.jangada.sim.seed;
+package io.jangada.sim.nemesis;
 
+import io.jangada.sim.seed.Draw;
+import io.jangada.sim.seed.Family;
+import io.jangada.sim.seed.SeedRunner;
+import io.jangada.sim.seed.WorkloadKind;
 import io.jangada.sim.storage.RowTally;
 import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.DurableCase;
@@ -13,8 +17,6 @@ import java.util.stream.Stream;
  * Scoreboard row 31: state machines that are durable by themselves lose their unflushed tail or
  * their whole state, under the faults of several families. The seeds take turns among the three
  * durable workloads.
- *
- * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
 public final class DurableMachineRow extends SeededRow {
     /** The number of runs that the row needs to pass. */
@@ -31,7 +33,6 @@ public final class DurableMachineRow extends SeededRow {
             List.of(Family.SWARM, Family.CRASH, Family.POWER, Family.MEMBERS, Family.OUTDATED);
 
     private static final String RUNS = "runs";
-    private static final String WRITES = "writes acknowledged";
 
     /** Creates the row with this number of runs. */
     public DurableMachineRow(int runs) {
@@ -48,16 +49,9 @@ public final class DurableMachineRow extends SeededRow {
         World.Run run =
                 workload.world(Draw.scene(family, seed, SeedRunner.FAULT_PHASE_NANOS)).run();
         tally.count(RUNS);
-        tally.count(WRITES, run.acknowledged());
-        for (DurableCase each : DurableCase.values()) {
-            tally.count(each.label(), run.coverage().of(each.label()));
-        }
-        if (run.violation() != null) {
-            tally.recordViolation(
-                    "%s, %s, seed %d: %s"
-                            .formatted(
-                                    family.displayName(), workload.word(), seed, run.violation()));
-        }
+        String name = "%s, %s, seed %d".formatted(family.displayName(), workload.word(), seed);
+        FaultScenarioRun.record(
+                tally, name, run, Stream.of(DurableCase.values()).map(DurableCase::label));
     }
 
     @Override
@@ -76,7 +70,7 @@ public final class DurableMachineRow extends SeededRow {
                         count(counts, DurableCase.LOST_STATE_REBUILT_FROM_SNAPSHOT)
                                 + count(counts, DurableCase.LOST_STATE_REBUILT_FROM_LOG),
                         count(counts, DurableCase.CRASHED_WHILE_MOVING_TO_DISK),
-                        counts.getOrDefault(WRITES, 0L));
+                        counts.getOrDefault(FaultScenarioRun.WRITES, 0L));
     }
 
     private static long count(Map<String, Long> counts, DurableCase reached) {

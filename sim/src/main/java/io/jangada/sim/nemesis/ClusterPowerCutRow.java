@@ -1,7 +1,10 @@
-package io.jangada.sim.seed;
+package io.jangada.sim.nemesis;
 
 import io.jangada.sim.chance.KeyedRandom;
 import io.jangada.sim.load.KeyValueLoad;
+import io.jangada.sim.seed.Draw;
+import io.jangada.sim.seed.Family;
+import io.jangada.sim.seed.Scene;
 import io.jangada.sim.storage.RowTally;
 import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.Setup;
@@ -11,12 +14,10 @@ import io.jangada.sim.world.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/**
- * Scoreboard row 12: all members repeatedly lose power at the same instant, under load.
- *
- * <p>Internal to Jangada: not part of the simulator's API for embedders.
- */
+/** Scoreboard row 12: all members repeatedly lose power at the same instant, under load. */
 public final class ClusterPowerCutRow extends SeededRow {
     private static final long SECOND = 1_000_000_000L;
     private static final int CUTS = 8;
@@ -36,10 +37,7 @@ public final class ClusterPowerCutRow extends SeededRow {
     /** Cuts the power every six seconds, at a random moment in the second of those seconds. */
     private static void run(long seed, RowTally tally) {
         Scene calm = Draw.scene(Family.CALM, seed, (6 * CUTS + 1) * SECOND);
-        List<Integer> all = new ArrayList<>();
-        for (int member = 1; member <= calm.setup().members(); member++) {
-            all.add(member);
-        }
+        List<Integer> all = IntStream.rangeClosed(1, calm.setup().members()).boxed().toList();
         List<Trouble> cuts = new ArrayList<>();
         for (long cut = 0; cut < CUTS; cut++) {
             long moment = KeyedRandom.of(seed, "power", cut).between(0, 7 * SECOND / 10);
@@ -48,12 +46,8 @@ public final class ClusterPowerCutRow extends SeededRow {
         KeyValueLoad.Size busy = new KeyValueLoad.Size(8, 8, SECOND / 20, 256);
         World.Run run = new Scene(seed, withSlowDisks(calm.setup()), busy, cuts).world().run();
         tally.count("cuts of power", CUTS);
-        tally.count("writes acknowledged", run.acknowledged());
-        tally.count(HAS_LEADER_AGAIN, run.coverage().of(HAS_LEADER_AGAIN));
         tally.count("units pending at cuts", run.coverage().of("power cut units pending"));
-        if (run.violation() != null) {
-            tally.recordViolation("seed %d: %s".formatted(seed, run.violation()));
-        }
+        FaultScenarioRun.record(tally, "seed " + seed, run, Stream.of(HAS_LEADER_AGAIN));
     }
 
     /** Makes each fsync take 2 to 20 ms, so that much data is not yet durable at most times. */

@@ -1,6 +1,9 @@
-package io.jangada.sim.seed;
+package io.jangada.sim.nemesis;
 
 import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.seed.Draw;
+import io.jangada.sim.seed.Family;
+import io.jangada.sim.seed.Scene;
 import io.jangada.sim.storage.RowTally;
 import io.jangada.sim.storage.SeededRow;
 import io.jangada.sim.world.Setup;
@@ -11,11 +14,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Scoreboard row 22: continuous membership changes, with a member crashing in the middle of each.
- *
- * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
 public final class MembershipChurnRow extends SeededRow {
     private static final long MS = 1_000_000;
@@ -58,15 +60,9 @@ public final class MembershipChurnRow extends SeededRow {
         }
         faults.sort(Comparator.comparingLong(Trouble::at));
         World.Run run = new Scene(seed, setup.lasting(at), drawn.load(), faults).world().run();
-        tally.count(DONE, run.coverage().of(DONE));
-        tally.count(CRASHES, run.coverage().of(CRASHES));
+        tally.count("runs");
         tally.count(LEADERS, run.leaders());
-        tally.count("writes acknowledged", run.acknowledged());
-        tally.count("healed", run.coverage().of("healed"));
-        tally.count("runs", 1);
-        if (run.violation() != null) {
-            tally.recordViolation("seed %d: %s".formatted(seed, run.violation()));
-        }
+        FaultScenarioRun.record(tally, "seed " + seed, run, Stream.of(DONE, CRASHES, "healed"));
     }
 
     @Override
