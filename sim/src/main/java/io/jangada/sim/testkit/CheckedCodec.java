@@ -12,13 +12,14 @@ import java.util.function.Supplier;
 /**
  * The application's result codec. It encodes each result as soon as that exists and checks the
  * round trip, because a member would only count a failure. To a member it is the codec of {@link
- * Result}s.
+ * CheckedResult}s.
  */
-record CheckedCodec(ResultCodec<Object> codec, String machine) implements ResultCodec<Result> {
+record CheckedCodec(ResultCodec<Object> codec, String machine)
+        implements ResultCodec<CheckedResult> {
 
     /** Returns the result of the command at {@code index} with its encoding. */
-    Result check(long index, Object result) {
-        Value value = new Value(result);
+    CheckedResult check(long index, Object result) {
+        Observation value = new Observation(result);
         Supplier<String> what = () -> "the result " + value + " of the command at index " + index;
         Bytes summary = bytes("Summarizing ", what, () -> codec.summarize(result));
         if (summary.size() > SessionLimits.SUMMARY_BYTES_MAX) {
@@ -30,10 +31,11 @@ record CheckedCodec(ResultCodec<Object> codec, String machine) implements Result
                                     what.get(), summary.size(), SessionLimits.SUMMARY_BYTES_MAX));
         }
         if (!guard("Calling isCacheable for ", what, () -> codec.isCacheable(result))) {
-            return new Result(value, summary, null);
+            return new CheckedResult(value, summary, null);
         }
         Bytes encoded = bytes("Encoding ", what, () -> codec.encode(result));
-        Value decoded = new Value(guard("Decoding ", what, () -> codec.decode(encoded)));
+        Observation decoded =
+                new Observation(guard("Decoding ", what, () -> codec.decode(encoded)));
         if (!value.matches(decoded)) {
             throw new Defect(
                     Problem.CODEC_ROUND_TRIP,
@@ -45,7 +47,7 @@ record CheckedCodec(ResultCodec<Object> codec, String machine) implements Result
                                     Printable.of(encoded),
                                     decoded.contrast(value)));
         }
-        return new Result(value, summary, encoded);
+        return new CheckedResult(value, summary, encoded);
     }
 
     private Bytes bytes(String verb, Supplier<String> what, Supplier<Bytes> code) {
@@ -63,22 +65,22 @@ record CheckedCodec(ResultCodec<Object> codec, String machine) implements Result
     }
 
     @Override
-    public boolean isCacheable(Result result) {
+    public boolean isCacheable(CheckedResult result) {
         return result.encoded() != null;
     }
 
     @Override
-    public Bytes encode(Result result) {
+    public Bytes encode(CheckedResult result) {
         return Objects.requireNonNull(result.encoded());
     }
 
     @Override
-    public Bytes summarize(Result result) {
+    public Bytes summarize(CheckedResult result) {
         return result.summary();
     }
 
     @Override
-    public Result decode(Bytes bytes) {
-        return new Result(new Value(codec.decode(bytes)), Bytes.EMPTY, bytes);
+    public CheckedResult decode(Bytes bytes) {
+        return new CheckedResult(new Observation(codec.decode(bytes)), Bytes.EMPTY, bytes);
     }
 }

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The workload of a {@link Simulation}: clients that send generated commands to random members. */
-final class Clients implements Workload<Result> {
+final class Clients implements Workload<CheckedResult> {
     private static final int COUNT = 3;
     private static final long PAUSE_MAX_NANOS = 80_000_000;
 
@@ -50,7 +50,7 @@ final class Clients implements Workload<Result> {
     }
 
     @Override
-    public StateMachine<Result> machine() {
+    public StateMachine<CheckedResult> machine() {
         return new MemberMachine(subject.newInstance(), history, activity);
     }
 
@@ -60,12 +60,12 @@ final class Clients implements Workload<Result> {
     }
 
     @Override
-    public long digest(Result result) {
+    public long digest(CheckedResult result) {
         throw new UnsupportedOperationException("MemberMachine compares the results");
     }
 
     @Override
-    public void start(Cluster<Result> cluster) {
+    public void start(Cluster<CheckedResult> cluster) {
         for (int number = 0; number < COUNT; number++) {
             running++;
             Choice random = cluster.choice("client", number);
@@ -101,13 +101,13 @@ final class Clients implements Workload<Result> {
 
     /** Has one command at a time in flight, and sends it once. */
     private class Client {
-        final Cluster<Result> cluster;
+        final Cluster<CheckedResult> cluster;
         final Choice random;
 
         /** Counts the attempts that have ended, so that a late response or timeout is ignored. */
         private long ended;
 
-        Client(Cluster<Result> cluster, Choice random) {
+        Client(Cluster<CheckedResult> cluster, Choice random) {
             this.cluster = cluster;
             this.random = random;
         }
@@ -132,7 +132,7 @@ final class Clients implements Workload<Result> {
 
         /** Asks a random member, pauses, and continues with one of the two callbacks. */
         final <T> void attempt(
-                Function<Member<Result>, CompletableFuture<T>> request,
+                Function<Member<CheckedResult>, CompletableFuture<T>> request,
                 Consumer<T> onOutcome,
                 Runnable onFailure) {
             long attempt = ended;
@@ -160,7 +160,7 @@ final class Clients implements Workload<Result> {
     private final class SessionClient extends Client {
         private @Nullable RequestTracker requests;
 
-        SessionClient(Cluster<Result> cluster, Choice random) {
+        SessionClient(Cluster<CheckedResult> cluster, Choice random) {
             super(cluster, random);
         }
 
@@ -202,13 +202,13 @@ final class Clients implements Workload<Result> {
                     retry);
         }
 
-        private boolean isAnswer(SessionOutcome<Result> outcome) {
-            if (outcome instanceof SessionOutcome.Applied<Result> applied) {
+        private boolean isAnswer(SessionOutcome<CheckedResult> outcome) {
+            if (outcome instanceof SessionOutcome.Applied<CheckedResult> applied) {
                 history.onResult(applied.index(), applied.result());
                 return true;
             }
             // A member that has not applied the rise of the cluster version says UNSUPPORTED.
-            if (outcome instanceof SessionOutcome.Rejected<Result>(SessionError error)
+            if (outcome instanceof SessionOutcome.Rejected<CheckedResult>(SessionError error)
                     && error != SessionError.UNSUPPORTED) {
                 throw history.jangadaBug("A valid request in a session was rejected as " + error);
             }

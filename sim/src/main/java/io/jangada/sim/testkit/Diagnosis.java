@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param total how many commands the run had; more than in {@code commands} if they were shrunk
  */
-record Diagnosis(Defect defect, List<Command> commands, int total) {
+record Diagnosis(Defect defect, List<CommittedCommand> commands, int total) {
     private static final int COMMANDS_SHOWN_MAX = 10;
 
     static Diagnosis of(Defect defect) {
@@ -25,7 +25,8 @@ record Diagnosis(Defect defect, List<Command> commands, int total) {
                                     ? "The last " + shown + " of " + commands.size() + " commands"
                                     : "Commands")
                     .append(commands.size() < total ? " (reduced from " + total + "):" : ":");
-            for (Command command : commands.subList(commands.size() - shown, commands.size())) {
+            for (CommittedCommand command :
+                    commands.subList(commands.size() - shown, commands.size())) {
                 text.append("\n    ").append(command);
             }
         }

@@ -28,7 +28,7 @@ final class Difference {
     private Difference() {}
 
     /** Returns null if the replays agree. */
-    static @Nullable Difference between(Replay first, Replay second) {
+    static @Nullable Difference between(SoloReplay first, SoloReplay second) {
         Difference difference = new Difference();
         first.states.forEach(
                 (index, state) -> difference.compareStates(index, state, second.states.get(index)));
@@ -39,7 +39,8 @@ final class Difference {
         return difference.firsts.isEmpty() ? null : difference;
     }
 
-    private void compareStates(long index, Replay.State first, Replay.@Nullable State second) {
+    private void compareStates(
+            long index, SoloReplay.State first, SoloReplay.@Nullable State second) {
         if (second == null) {
             return;
         }
@@ -65,7 +66,7 @@ final class Difference {
         return array;
     }
 
-    private void compareResults(long index, Result first, @Nullable Result second) {
+    private void compareResults(long index, CheckedResult first, @Nullable CheckedResult second) {
         if (second == null) {
             return;
         }
@@ -78,7 +79,7 @@ final class Difference {
     }
 
     /** Notes a failure of {@code replay} at an index that {@code other} passed. */
-    private void checkFailure(String name, Replay replay, Replay other) {
+    private void checkFailure(String name, SoloReplay replay, SoloReplay other) {
         Defect failure = replay.failure;
         if (failure != null && (other.failure == null || other.index > replay.index)) {
             firsts.put(
@@ -88,11 +89,11 @@ final class Difference {
         }
     }
 
-    static String ofResults(long index, Value first, Value second) {
+    static String ofResults(long index, Observation first, Observation second) {
         return ofValues("The result of the command at index " + index, first, second);
     }
 
-    static String ofEncodings(long index, Result first, Result second) {
+    static String ofEncodings(long index, CheckedResult first, CheckedResult second) {
         return first.summary().equals(second.summary())
                 ? ofBytes(
                         "The encoded result of the command at index " + index,
@@ -108,7 +109,7 @@ final class Difference {
         return ofBytes("The snapshot at index " + index, first, second);
     }
 
-    private static String ofValues(String what, Value first, Value second) {
+    private static String ofValues(String what, Observation first, Observation second) {
         return pair(what, first.contrast(second), second.contrast(first));
     }
 

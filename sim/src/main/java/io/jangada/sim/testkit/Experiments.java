@@ -42,7 +42,7 @@ final class Experiments {
     private static final int SMALL_CHUNK_BYTES = 3;
 
     private final Subject subject;
-    private final List<Command> commands;
+    private final List<CommittedCommand> commands;
 
     /** The indexes at which the state is compared. */
     private final Set<Long> checkpoints = new TreeSet<>();
@@ -50,10 +50,10 @@ final class Experiments {
     /** The numbers of commands after which a snapshot is restored, in ascending order. */
     private final Set<Integer> cuts = new TreeSet<>();
 
-    private final Replay baseline;
+    private final SoloReplay baseline;
 
     /** {@code suspects} are the indexes of further snapshots to try, such as a failed member's. */
-    Experiments(Subject subject, List<Command> commands, List<Long> suspects) {
+    Experiments(Subject subject, List<CommittedCommand> commands, List<Long> suspects) {
         this.subject = subject;
         this.commands = commands;
         int size = commands.size();
@@ -61,7 +61,7 @@ final class Experiments {
             if (size <= SHORT_LIST_MAX || count == 0 || count == size / 2 || count == size) {
                 cuts.add(count);
             }
-            if (Replay.isCheckpoint(count)) {
+            if (SoloReplay.isCheckpoint(count)) {
                 checkpoints.add(indexAfter(count));
             }
         }
@@ -74,7 +74,7 @@ final class Experiments {
     }
 
     /** Returns the commands that the baseline began: all, unless it failed. */
-    List<Command> reached() {
+    List<CommittedCommand> reached() {
         return commands.stream().filter(each -> each.index() <= baseline.index).toList();
     }
 
@@ -83,16 +83,16 @@ final class Experiments {
     }
 
     private long indexAfter(int count) {
-        return count == 0 ? Replay.START_INDEX : commands.get(count - 1).index();
+        return count == 0 ? SoloReplay.START_INDEX : commands.get(count - 1).index();
     }
 
-    private List<Command> after(int count) {
+    private List<CommittedCommand> after(int count) {
         return commands.subList(count, commands.size());
     }
 
     /** Applies the first {@code count} commands to a new instance, as the baseline does. */
-    private Replay replay(int count, LongPredicate recorded) {
-        return new Replay(subject)
+    private SoloReplay replay(int count, LongPredicate recorded) {
+        return new SoloReplay(subject)
                 .then(replay -> {
                     replay.endBatch(recorded);
                     replay.applyEach(commands.subList(0, count), recorded);
@@ -101,10 +101,10 @@ final class Experiments {
 
     /** An idle instance must not change while another one applies commands. */
     private @Nullable Defect bystander() {
-        Replay idle = replay(0, Experiments::never);
-        Replay before = observe(idle);
+        SoloReplay idle = replay(0, Experiments::never);
+        SoloReplay before = observe(idle);
         replay(commands.size(), Experiments::never);
-        Replay after = observe(idle);
+        SoloReplay after = observe(idle);
         Difference change = Difference.between(before, after);
         if (change == null || before.failure != null) {
             return null;
@@ -120,8 +120,8 @@ final class Experiments {
                                 + " instance applied the commands.");
     }
 
-    private static Replay observe(Replay idle) {
-        return new Replay(idle.instance).then(Replay::recordState);
+    private static SoloReplay observe(SoloReplay idle) {
+        return new SoloReplay(idle.instance).then(SoloReplay::recordState);
     }
 
     /** Waits up to a millisecond, so that a state machine that reads the clock sees it move. */
@@ -148,14 +148,14 @@ final class Experiments {
         awaitClockTick();
         Defect defect = null;
         for (int done = 0; defect == null && done < commandsInAll; done += commands.size() + 8) {
-            Replay again = replay(commands.size(), checkpoints::contains);
+            SoloReplay again = replay(commands.size(), checkpoints::contains);
             defect = nondeterminism(subject, baseline, again);
         }
         return defect;
     }
 
     /** Compares two replays that made the same calls. */
-    static @Nullable Defect nondeterminism(Subject subject, Replay first, Replay second) {
+    static @Nullable Defect nondeterminism(Subject subject, SoloReplay first, SoloReplay second) {
         Difference difference = Difference.between(first, second);
         if (difference == null) {
             return null;
@@ -196,9 +196,9 @@ final class Experiments {
     /** Every other command still returns a result, which may be all that reveals the state. */
     private @Nullable Defect withoutResults() {
         for (int parity = 0; parity < 2; parity++) {
-            Replay replay = replay(0, checkpoints::contains);
+            SoloReplay replay = replay(0, checkpoints::contains);
             for (int i = 0; i < commands.size(); i++) {
-                Command command = commands.get(i);
+                CommittedCommand command = commands.get(i);
                 replay.then(
                                 i % 2 == parity
                                         ? each -> each.applyWithoutResult(command)
@@ -219,8 +219,8 @@ final class Experiments {
     }
 
     private @Nullable Defect withMaintenance() {
-        Replay replay = replay(0, checkpoints::contains);
-        for (Command command : commands) {
+        SoloReplay replay = replay(0, checkpoints::contains);
+        for (CommittedCommand command : commands) {
             replay.then(each -> {
                 maintain(each);
                 each.apply(command);
@@ -239,7 +239,7 @@ final class Experiments {
         return defect == null ? null : ownException(replay, ".maintain", defect);
     }
 
-    private static void maintain(Replay replay) {
+    private static void maintain(SoloReplay replay) {
         int calls = 1;
         while (replay.instance.maintain() && calls < MAINTAIN_CALLS_MAX) {
             calls++;
@@ -251,7 +251,7 @@ final class Experiments {
                 Problem.APPLIED_CHANGES_STATE,
                 "The first instance had applied called after each command, the second only after"
                         + " the last.",
-                new Replay(subject)
+                new SoloReplay(subject)
                         .then(replay -> {
                             commands.forEach(replay::apply);
                             replay.endBatch(this::isLast);
@@ -266,7 +266,7 @@ final class Experiments {
                 continue;
             }
             List<Bytes> late = new ArrayList<>();
-            Replay replay =
+            SoloReplay replay =
                     replay(cut, Experiments::never)
                             .then(each -> {
                                 Image image = each.instance.capture();
@@ -290,7 +290,7 @@ final class Experiments {
     }
 
     private @Nullable Bytes snapshotAfter(int cut) {
-        Replay.State state = baseline.states.get(indexAfter(cut));
+        SoloReplay.State state = baseline.states.get(indexAfter(cut));
         return state == null ? null : state.snapshot();
     }
 
@@ -337,7 +337,7 @@ final class Experiments {
         if (snapshot == null) {
             return null;
         }
-        Replay replay =
+        SoloReplay replay =
                 restored(old, cut, snapshot, chunkBytes)
                         .then(each -> each.applyEach(after(cut), checkpoints::contains));
         Difference difference = Difference.between(baseline, replay);
@@ -367,9 +367,9 @@ final class Experiments {
                 : defect;
     }
 
-    private Replay restored(int old, int cut, Bytes snapshot, int chunkBytes) {
-        Replay replay = old == 0 ? new Replay(subject) : replay(old, Experiments::never);
-        Replay.State state = baseline.states.get(indexAfter(cut));
+    private SoloReplay restored(int old, int cut, Bytes snapshot, int chunkBytes) {
+        SoloReplay replay = old == 0 ? new SoloReplay(subject) : replay(old, Experiments::never);
+        SoloReplay.State state = baseline.states.get(indexAfter(cut));
         int clusterVersion = state == null ? 0 : state.clusterVersion();
         return replay.then(each -> {
             each.restore(indexAfter(cut), snapshot, clusterVersion, chunkBytes);
@@ -378,12 +378,12 @@ final class Experiments {
     }
 
     /** Prefers the exception of the method that an experiment adds to the difference it causes. */
-    private static Defect ownException(Replay replay, String method, Defect otherwise) {
+    private static Defect ownException(SoloReplay replay, String method, Defect otherwise) {
         Defect failure = replay.failure;
         return failure != null && failure.culprit.endsWith(method) ? failure : otherwise;
     }
 
-    private @Nullable Defect compare(Problem problem, String setup, Replay varied) {
+    private @Nullable Defect compare(Problem problem, String setup, SoloReplay varied) {
         Difference difference = Difference.between(baseline, varied);
         return difference == null
                 ? null

@@ -20,8 +20,8 @@ final class History {
     /** Older snapshots are dropped, to bound the memory for a large state. */
     private static final int SNAPSHOTS_KEPT_MAX = 8;
 
-    final List<Command> commands = new ArrayList<>();
-    final Replay reference;
+    final List<CommittedCommand> commands = new ArrayList<>();
+    final SoloReplay reference;
     private final Subject subject;
     private final TreeMap<Long, Bytes> snapshots = new TreeMap<>();
     private @Nullable Defect defect;
@@ -31,7 +31,7 @@ final class History {
 
     History(Subject subject) {
         this.subject = subject;
-        this.reference = new Replay(subject).then(replay -> replay.endBatch(index -> true));
+        this.reference = new SoloReplay(subject).then(replay -> replay.endBatch(index -> true));
         this.defect = reference.failure;
     }
 
@@ -61,11 +61,12 @@ final class History {
      * Records that a member applies {@code command} after {@code position} others. The reference
      * applies it first.
      */
-    void onCommand(int position, Command command) {
+    void onCommand(int position, CommittedCommand command) {
         if (position == commands.size()) {
             commands.add(command);
             reference.then(replay ->
-                    replay.applyEach(List.of(command), index -> Replay.isCheckpoint(position + 1)));
+                    replay.applyEach(
+                            List.of(command), index -> SoloReplay.isCheckpoint(position + 1)));
             if (reference.failure != null) {
                 throw reference.failure;
             }
@@ -77,8 +78,8 @@ final class History {
     }
 
     /** Checks a result that a member or a client has for the command at {@code index}. */
-    void onResult(long index, Result result) {
-        Value expected = resultAt(index).value();
+    void onResult(long index, CheckedResult result) {
+        Observation expected = resultAt(index).value();
         if (!expected.matches(result.value())) {
             throw new Defect(
                     Problem.RESULTS_DIFFER,
@@ -88,7 +89,7 @@ final class History {
     }
 
     /** Checks what a member would cache for the command at {@code index}. */
-    void onEncoding(long index, Result result) {
+    void onEncoding(long index, CheckedResult result) {
         if (!resultAt(index).isEncodedLike(result)) {
             throw new Defect(
                     Problem.CODEC_BYTES,
@@ -97,8 +98,8 @@ final class History {
         }
     }
 
-    private Result resultAt(long index) {
-        Result result = reference.results.get(index);
+    private CheckedResult resultAt(long index) {
+        CheckedResult result = reference.results.get(index);
         if (result == null) {
             throw jangadaBug("A client got a result for index " + index + ", which has none.");
         }
@@ -129,8 +130,8 @@ final class History {
         int found =
                 Collections.binarySearch(
                         commands,
-                        new Command(index, Bytes.EMPTY, 0),
-                        Comparator.comparingLong(Command::index));
+                        new CommittedCommand(index, Bytes.EMPTY, 0),
+                        Comparator.comparingLong(CommittedCommand::index));
         return found >= 0 ? found + 1 : -found - 1;
     }
 

@@ -82,22 +82,22 @@ final class Instance {
         }
     }
 
-    Result apply(Command command) {
+    CheckedResult apply(CommittedCommand command) {
         Object result =
                 execute("apply", command, () -> machine.apply(command.index(), command.bytes()));
         return codec == null
-                ? new Result(new Value(result), Bytes.EMPTY, null)
+                ? new CheckedResult(new Observation(result), Bytes.EMPTY, null)
                 : codec.check(command.index(), result);
     }
 
-    void applyWithoutResult(Command command) {
+    void applyWithoutResult(CommittedCommand command) {
         execute(
                 "applyWithoutResult",
                 command,
                 returningTrue(() -> machine.applyWithoutResult(command.index(), command.bytes())));
     }
 
-    private <T> T execute(String method, Command command, Supplier<T> code) {
+    private <T> T execute(String method, CommittedCommand command, Supplier<T> code) {
         raiseClusterVersion(command.clusterVersion());
         place = "after the command at index " + command.index();
         return guard(
@@ -136,12 +136,12 @@ final class Instance {
         return call("maintain", machine::maintain);
     }
 
-    Value view() {
+    Observation view() {
         return guard(
                 Problem.TEST_THROWS,
                 "function given to state()",
                 () -> "The call " + place,
-                () -> new Value(subject.view.apply(machine)));
+                () -> new Observation(subject.view.apply(machine)));
     }
 
     /** Captures a snapshot, or returns null if the state machine has none. */

@@ -17,7 +17,7 @@ import java.util.List;
  * linger} and {@code maintain}), so that a seed replays, and {@code snapshotBytes}, so that
  * snapshots stay frequent.
  */
-final class MemberMachine implements StateMachine<Result> {
+final class MemberMachine implements StateMachine<CheckedResult> {
     private final Instance instance;
     private final History history;
     private final Activity activity;
@@ -43,18 +43,18 @@ final class MemberMachine implements StateMachine<Result> {
         history.watch(lastRestore, Instance.returningTrue(step));
     }
 
-    private Command next(long index, Bytes bytes) {
-        Command command = new Command(index, bytes, instance.clusterVersion());
+    private CommittedCommand next(long index, Bytes bytes) {
+        CommittedCommand command = new CommittedCommand(index, bytes, instance.clusterVersion());
         history.onCommand(position++, command);
         return command;
     }
 
     @Override
-    public Result apply(long index, Bytes command) {
+    public CheckedResult apply(long index, Bytes command) {
         return history.watch(
                 lastRestore,
                 () -> {
-                    Result result = instance.apply(next(index, command));
+                    CheckedResult result = instance.apply(next(index, command));
                     history.onResult(index, result);
                     history.onEncoding(index, result);
                     return result;
@@ -67,7 +67,7 @@ final class MemberMachine implements StateMachine<Result> {
     }
 
     @Override
-    public @Nullable ResultCodec<Result> resultCodec() {
+    public @Nullable ResultCodec<CheckedResult> resultCodec() {
         return instance.codec;
     }
 

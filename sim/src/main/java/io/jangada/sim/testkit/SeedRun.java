@@ -100,7 +100,7 @@ record SeedRun(Subject subject, Scenario scenario, CommandSource commands, Activ
         if (inCluster != null && inCluster.problem == Problem.BAD_TEST) {
             return Diagnosis.of(inCluster);
         }
-        List<Command> log = history.commands;
+        List<CommittedCommand> log = history.commands;
         Shrinker shrinker = new Shrinker(subject, history.suspects(), log.size());
         Experiments experiments = new Experiments(subject, log, history.suspects());
         activity.hasSnapshots |= experiments.hasSnapshots();
@@ -115,7 +115,7 @@ record SeedRun(Subject subject, Scenario scenario, CommandSource commands, Activ
             return diagnosis;
         }
         if (diagnosis != null || inCluster != null) {
-            List<Command> suspect = diagnosis == null ? log : diagnosis.commands();
+            List<CommittedCommand> suspect = diagnosis == null ? log : diagnosis.commands();
             Diagnosis rare =
                     shrinker.diagnose(
                             new Experiments(subject, suspect, List.of()),
@@ -149,10 +149,10 @@ record SeedRun(Subject subject, Scenario scenario, CommandSource commands, Activ
      * and static state with which all later instances behave alike.
      */
     private @Nullable Defect repeatReference(History history) {
-        Replay again = new Replay(subject).then(replay -> replay.endBatch(index -> true));
+        SoloReplay again = new SoloReplay(subject).then(replay -> replay.endBatch(index -> true));
         for (int i = 0; i < history.commands.size(); i++) {
-            List<Command> command = history.commands.subList(i, i + 1);
-            boolean checkpoint = Replay.isCheckpoint(i + 1);
+            List<CommittedCommand> command = history.commands.subList(i, i + 1);
+            boolean checkpoint = SoloReplay.isCheckpoint(i + 1);
             again.then(replay -> replay.applyEach(command, index -> checkpoint));
         }
         return Experiments.nondeterminism(subject, history.reference, again);

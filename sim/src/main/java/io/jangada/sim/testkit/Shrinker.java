@@ -26,7 +26,7 @@ record Shrinker(Subject subject, List<Long> suspects, int total) {
             return null;
         }
         Search search = new Search(experiment, defect);
-        List<Command> fewest = DeltaDebugger.minimize(start.reached(), search::stillFails);
+        List<CommittedCommand> fewest = DeltaDebugger.minimize(start.reached(), search::stillFails);
         return new Diagnosis(search.defect, fewest, total);
     }
 
@@ -41,7 +41,7 @@ record Shrinker(Subject subject, List<Long> suspects, int total) {
             this.defect = defect;
         }
 
-        boolean stillFails(List<Command> fewer) {
+        boolean stillFails(List<CommittedCommand> fewer) {
             if (commands > COMMANDS_MAX || ++attempts > ATTEMPTS_MAX) {
                 return false;
             }

@@ -44,9 +44,9 @@ final class ContentTest {
                         BigDecimal::valueOf,
                         Node::new);
         for (IntFunction<Object> kind : kinds) {
-            Value one = new Value(kind.apply(1));
-            assertThat(one.matches(new Value(kind.apply(1)))).as("%s", one).isTrue();
-            assertThat(one.matches(new Value(kind.apply(2)))).as("%s", one).isFalse();
+            Observation one = new Observation(kind.apply(1));
+            assertThat(one.matches(new Observation(kind.apply(1)))).as("%s", one).isTrue();
+            assertThat(one.matches(new Observation(kind.apply(2)))).as("%s", one).isFalse();
         }
         assertThat(Content.of(new Node(1)))
                 .isEqualTo("Node[number=%s, links=[?]]", new Node(1).number);
@@ -62,11 +62,11 @@ final class ContentTest {
     @Test
     void mutableObjectCountsAsItWas() {
         List<Integer> live = new ArrayList<>();
-        Value before = new Value(live);
+        Observation before = new Observation(live);
         live.add(1);
 
-        assertThat(before.matches(new Value(List.of()))).isTrue();
-        assertThat(before.matches(new Value(live))).isFalse();
+        assertThat(before.matches(new Observation(List.of()))).isTrue();
+        assertThat(before.matches(new Observation(live))).isFalse();
     }
 
     @Test
@@ -82,7 +82,8 @@ final class ContentTest {
                 return value;
             }
         }
-        assertThat(new Value(new Timed(1, 5)).matches(new Value(new Timed(1, 6)))).isTrue();
+        assertThat(new Observation(new Timed(1, 5)).matches(new Observation(new Timed(1, 6))))
+                .isTrue();
     }
 
     @Test

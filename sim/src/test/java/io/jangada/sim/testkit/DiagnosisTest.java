@@ -699,10 +699,10 @@ final class DiagnosisTest {
     @Test
     void memberThatIsGivenOtherCommandsOrBytesIsBlamedOnJangada() {
         History history = new History(new Subject(Ledger::new, List.of(), _ -> null));
-        history.onCommand(0, new Command(2, Bytes.utf8("close a"), 1));
+        history.onCommand(0, new CommittedCommand(2, Bytes.utf8("close a"), 1));
         history.onSnapshot(2, Bytes.utf8("0"));
 
-        Command skipping = new Command(3, Bytes.utf8("close b"), 1);
+        CommittedCommand skipping = new CommittedCommand(3, Bytes.utf8("close b"), 1);
         assertThat(assertThrows(Defect.class, () -> history.onCommand(0, skipping)).problem)
                 .isEqualTo(Problem.JANGADA);
         assertThat(assertThrows(Defect.class, () -> history.onRestore(2, Bytes.utf8("1"))).problem)

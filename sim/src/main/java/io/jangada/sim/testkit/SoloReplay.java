@@ -10,15 +10,15 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /** One instance outside the cluster, and what it showed while it applied commands, by log index. */
-final class Replay {
+final class SoloReplay {
     /** The index of the initial state. The first entry of a log is never a command. */
     static final long START_INDEX = 1;
 
     /** What an instance reveals of its state between two commands. */
-    record State(@Nullable Bytes snapshot, Value view, int clusterVersion) {}
+    record State(@Nullable Bytes snapshot, Observation view, int clusterVersion) {}
 
     final Instance instance;
-    final TreeMap<Long, Result> results = new TreeMap<>();
+    final TreeMap<Long, CheckedResult> results = new TreeMap<>();
     final TreeMap<Long, State> states = new TreeMap<>();
 
     /** The index of the last command that was begun, or of the restored snapshot. */
@@ -27,16 +27,16 @@ final class Replay {
     /** What ended the replay at {@link #index}, or null. */
     @Nullable Defect failure;
 
-    Replay(Subject subject) {
+    SoloReplay(Subject subject) {
         this(subject.newInstance());
     }
 
-    Replay(Instance instance) {
+    SoloReplay(Instance instance) {
         this.instance = instance;
     }
 
     /** Runs more steps, unless the replay has failed, and records a failure. Returns this. */
-    Replay then(Consumer<Replay> steps) {
+    SoloReplay then(Consumer<SoloReplay> steps) {
         if (failure == null) {
             try {
                 steps.accept(this);
@@ -47,19 +47,19 @@ final class Replay {
         return this;
     }
 
-    void apply(Command command) {
+    void apply(CommittedCommand command) {
         index = command.index();
         results.put(index, instance.apply(command));
     }
 
-    void applyWithoutResult(Command command) {
+    void applyWithoutResult(CommittedCommand command) {
         index = command.index();
         instance.applyWithoutResult(command);
     }
 
     /** Applies each command as a batch of its own. */
-    void applyEach(List<Command> commands, LongPredicate checkpoints) {
-        for (Command command : commands) {
+    void applyEach(List<CommittedCommand> commands, LongPredicate checkpoints) {
+        for (CommittedCommand command : commands) {
             apply(command);
             endBatch(checkpoints);
         }

@@ -11,8 +11,8 @@ import java.util.Objects;
  *
  * @param encoded null if the state machine has no codec, or the result is not cacheable
  */
-record Result(Value value, Bytes summary, @Nullable Bytes encoded) {
-    boolean isEncodedLike(Result other) {
+record CheckedResult(Observation value, Bytes summary, @Nullable Bytes encoded) {
+    boolean isEncodedLike(CheckedResult other) {
         return summary.equals(other.summary) && Objects.equals(encoded, other.encoded);
     }
 }
