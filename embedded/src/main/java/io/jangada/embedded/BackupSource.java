@@ -22,37 +22,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
 /** Takes backups of a running member, on the calling thread. */
-final class BackupSource {
+record BackupSource(Node<?> node, RequestGate gate, MemberSettings settings, long clusterId) {
     private static final String NOT_CAUGHT_UP =
             "; if no leader returns, stop it and copy its directory and the state machine's data";
 
     private static final Duration LOAD_POLL_INTERVAL = Duration.ofMillis(5);
 
-    private final Node<?> node;
-    private final RequestGate gate;
-    private final Duration requestTimeout;
-    private final Duration stateMachineTimeout;
-    private final String clusterName;
-    private final long clusterId;
-
     private interface Sink {
         BackupSummary<NodeBackupHeader> write(NodeBackupHeader header, Image state)
                 throws IOException;
-    }
-
-    BackupSource(
-            Node<?> node,
-            RequestGate gate,
-            Duration requestTimeout,
-            Duration stateMachineTimeout,
-            String clusterName,
-            long clusterId) {
-        this.node = node;
-        this.gate = gate;
-        this.stateMachineTimeout = stateMachineTimeout;
-        this.requestTimeout = requestTimeout;
-        this.clusterName = clusterName;
-        this.clusterId = clusterId;
     }
 
     BackupInfo writeTo(Path file, boolean linearizable) throws IOException {
@@ -66,15 +44,15 @@ final class BackupSource {
     }
 
     private BackupInfo take(boolean linearizable, Sink sink) throws IOException {
-        return BlockingCall.run(
-                "the backup", stateMachineTimeout, call -> take(linearizable, sink, call));
+        Duration timeout = settings.stateMachineTimeout();
+        return BlockingCall.run("the backup", timeout, call -> take(linearizable, sink, call));
     }
 
     private BackupInfo take(boolean linearizable, Sink sink, BlockingCall call) throws IOException {
         if (linearizable) {
             // Not through the gate's executor, whose only thread may be the caller.
             await(
-                    RetryLoop.<Long>run(requestTimeout, gate, loop -> RetryLoop.readBarrier(node)),
+                    gate.readBarrier(node, settings.requestTimeout()),
                     "; backupLocal needs no quorum");
         } else {
             awaitLocalState();
@@ -110,7 +88,8 @@ final class BackupSource {
             if (Thread.currentThread().isInterrupted()) {
                 throw new InterruptedIOException("no backup was taken: the thread was interrupted");
             }
-            if (gate.environment().clock().now() - startNanos >= requestTimeout.toNanos()) {
+            if (gate.environment().clock().now() - startNanos
+                    >= settings.requestTimeout().toNanos()) {
                 throw failure(
                         new RaftException(
                                 FailureReason.BEHIND,
@@ -132,7 +111,7 @@ final class BackupSource {
         }
         Status status = node.status();
         return new NodeBackupHeader(
-                clusterName,
+                settings.cluster(),
                 clusterId,
                 status.self().value(),
                 version,
@@ -146,7 +125,7 @@ final class BackupSource {
     private ImageOutcome.Taken captureState() throws IOException {
         Function<Reason, RaftException> refusal =
                 NodeOutcomes.snapshotRefusal(node.metrics(), RaftException::of);
-        CompletableFuture<ImageOutcome> request = node.snapshot(stateMachineTimeout);
+        CompletableFuture<ImageOutcome> request = node.snapshot(settings.stateMachineTimeout());
         try {
             return switch (await(request, "")) {
                 case ImageOutcome.Taken taken -> taken;

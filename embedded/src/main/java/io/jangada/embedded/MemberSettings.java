@@ -33,4 +33,8 @@ record MemberSettings(
         VersionSupport versions,
         @Nullable PeerTls tls,
         @Nullable Executor executor,
-        List<RaftListener> listeners) {}
+        List<RaftListener> listeners) {
+    Duration requestTimeout() {
+        return Duration.ofNanos(config.requestTimeout());
+    }
+}

@@ -1,14 +1,13 @@
 package io.jangada.embedded;
 
 import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.host.Host;
 import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.embedded.internal.membership.MembershipChange.Conflict;
 import io.jangada.embedded.internal.membership.MembershipChanger;
-import io.jangada.embedded.internal.membership.MembershipChanger.Attempt;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Node;
-import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.ReadmissionPlan;
@@ -17,61 +16,37 @@ import io.jangada.raft.Members;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Addresses;
-import io.jangada.transport.GrpcTransport;
-
-import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * {@link RaftNode}'s rules and errors for the {@link MembershipChanger}. A request is repeated
  * until this member sees the target state committed. Thread-safe.
  */
-final class MembershipRequests {
+record MembershipRequests(
+        Node<?> node,
+        Host<?> host,
+        MemberEvents events,
+        RequestGate gate,
+        long electionTimeoutNanos) {
     private static final String NOT_A_MEMBER = "is not in the cluster";
-
-    private final ServerId self;
-    private final Node<?> node;
-    private final GrpcTransport transport;
-    private final MemberEvents events;
-    private final RequestGate gate;
-    private final long electionTimeoutNanos;
-
-    MembershipRequests(
-            Node<?> node,
-            GrpcTransport transport,
-            MemberEvents events,
-            RequestGate gate,
-            long electionTimeoutNanos) {
-        this.self = node.status().self();
-        this.node = node;
-        this.transport = transport;
-        this.events = events;
-        this.gate = gate;
-        this.electionTimeoutNanos = electionTimeoutNanos;
-    }
 
     CompletableFuture<Membership> execute(MembershipChange change, Duration timeout) {
         Execution execution = new Execution(change);
-        CompletableFuture<Membership> result = RetryLoop.run(timeout, gate, execution::attempt);
+        CompletableFuture<Members> result = execution.run(timeout, gate);
         if (execution.removesSelf()) {
             // The leader may close its connections to this member before it has responded.
             var unused =
-                    events.removal().thenRun(() -> result.complete(new Membership(withoutSelf())));
+                    events.removal().thenRun(() -> result.complete(node.members().without(self())));
         }
-        return result;
-    }
-
-    private Members withoutSelf() {
-        return node.members().without(self);
+        return result.thenApply(Membership::new);
     }
 
     /** Re-admits the directory that this member has last refused for {@code id}. */
     CompletableFuture<Membership> readmit(ServerId id, Duration timeout) {
-        return RetryLoop.<Long>run(timeout, gate, loop -> RetryLoop.readBarrier(node))
+        return gate.readBarrier(node, timeout)
                 .thenCompose(index -> execute(planReadmission(id), timeout));
     }
 
@@ -85,13 +60,13 @@ final class MembershipRequests {
                     "a re-admission needs cluster version 2; remove the member, and add it with a"
                             + " new id and an empty directory");
         }
-        BootGuard guard = Objects.requireNonNull(transport.bootGuard());
+        BootGuard guard = host.bootGuard();
         if (!guard.refusedPeers().contains(id)) {
             throw invalid(
                     id,
                     ("is not refused by member %d; start it on the directory that it is to keep,"
                                     + " and try again once it is among the status's refusedMembers")
-                            .formatted(self.value()));
+                            .formatted(self().value()));
         }
         return switch (guard.planReadmission(id)) {
             case ReadmissionPlan.Ready(var readmission) ->
@@ -105,48 +80,38 @@ final class MembershipRequests {
         return new RaftException(FailureReason.INVALID, "member " + id.value() + " " + why);
     }
 
+    private ServerId self() {
+        return node.status().self();
+    }
+
     private boolean isConnected(ServerId member) {
-        long now = System.nanoTime();
-        return member.equals(self)
-                || transport.traffic().stream()
-                        .anyMatch(peer -> peer.peer().equals(member) && peer.isConnectedSince(now));
+        return member.equals(self())
+                || host.isConnectedSince(member, gate.environment().clock().now());
     }
 
     /** The attempts of one change. */
-    private final class Execution implements MembershipChanger.Rules<RaftException> {
-        private final MembershipChanger<RaftException> changer;
-        private final MembershipChange change;
+    private final class Execution extends MembershipChanger {
         private final ServerId id;
 
         /** Whether an attempt has seen the member in a committed configuration. */
         private volatile boolean wasMember;
 
         Execution(MembershipChange change) {
-            this.change = change;
+            super(node, change, /* acceptsRepeat= */ true);
             this.id = change.id();
-            this.changer = new MembershipChanger<>(change, this);
         }
 
         boolean removesSelf() {
-            return change instanceof MembershipChange.Remove && id.equals(self);
-        }
-
-        CompletableFuture<Membership> attempt(RetryLoop<Membership> loop) {
-            return changer.attempt(loop::beginWrite).thenApply(this::resultOf);
+            return change instanceof MembershipChange.Remove && id.equals(self());
         }
 
         @Override
-        public CompletableFuture<ReadOutcome> read() {
-            return node.read();
+        protected CompletableFuture<Long> readBarrier() {
+            return NodeOutcomes.readBarrier(node);
         }
 
         @Override
-        public Members members() {
-            return node.members();
-        }
-
-        @Override
-        public Addresses addresses(Members members) {
+        protected Addresses addresses(Members members) {
             try {
                 return Addresses.of(members);
             } catch (Malformed foreign) {
@@ -157,62 +122,60 @@ final class MembershipRequests {
         }
 
         @Override
-        public boolean acceptsRepeat() {
-            return true;
-        }
-
-        @Override
-        public CompletableFuture<ChangeOutcome> propose(Members current, Members next) {
+        protected CompletableFuture<Members> resultOf(
+                CompletableFuture<ChangeOutcome> proposal, Members next) {
             // A forwarded change that a new leader never saw would use up the whole timeout.
             ChangeOutcome lost = new ChangeOutcome.Unknown(Reason.TIMED_OUT);
-            CompletableFuture<ChangeOutcome> answer = node.changeMembers(current, next).copy();
+            CompletableFuture<ChangeOutcome> answer = proposal.copy();
             gate.environment()
                     .scheduleUnlessDone(
                             answer, 2 * electionTimeoutNanos, () -> answer.complete(lost));
-            return answer;
+            return answer.thenApply(outcome -> onAnswer(outcome, next));
         }
 
         /** Ids are never reused, so a removal is final and a wrong id must not pass as removed. */
         @Override
-        public @Nullable RaftException validate(Members current) {
+        protected void validate(Members current) {
             boolean removes = change instanceof MembershipChange.Remove;
             boolean listed = current.all().contains(id);
             if (!listed && (wasMember || node.isRemoved(id))) {
-                return removes ? null : invalid(id, "was removed, and an id cannot be used again");
+                if (removes) {
+                    return;
+                }
+                throw invalid(id, "was removed, and an id cannot be used again");
             }
             wasMember |= listed && (removes || events.committed().all().contains(id));
-            return switch (change.findConflict(current, this::addresses)) {
-                case Conflict.NotAMember() -> invalid(id, NOT_A_MEMBER);
+            switch (change.findConflict(current, this::addresses)) {
+                case Conflict.NotAMember() -> throw invalid(id, NOT_A_MEMBER);
                 case Conflict.UrlTaken(ServerId owner) ->
-                        invalid(
+                        throw invalid(
                                 owner,
                                 "already has the address "
                                         + PeerUrls.toAddress(change.urls().getFirst()));
                 case Conflict.Overtaken() ->
-                        invalid(id, "was re-admitted with another directory meanwhile");
-                case null -> removes ? checkQuorum(current) : checkRepeatedAdd(current);
-            };
+                        throw invalid(id, "was re-admitted with another directory meanwhile");
+                case null -> checkRepeatedAdd(current);
+            }
+            if (removes && current.voters().contains(id)) {
+                checkQuorum(current);
+            }
         }
 
-        private @Nullable RaftException checkRepeatedAdd(Members current) {
+        private void checkRepeatedAdd(Members current) {
             if (change instanceof MembershipChange.Add add && current.all().contains(id)) {
                 if (!add.urls().equals(addresses(current).urls().get(id))) {
-                    return invalid(id, "already has another address; see changeAddress");
+                    throw invalid(id, "already has another address; see changeAddress");
                 }
                 if (!add.voter() && (current.isVoter(id) || current.joining().contains(id))) {
-                    return invalid(id, "was already added as a voter");
+                    throw invalid(id, "was already added as a voter");
                 }
             }
-            return null;
         }
 
         /** A removal takes effect when it is appended, so one that leaves no quorum is final. */
-        private @Nullable RaftException checkQuorum(Members current) {
-            if (!current.voters().contains(id)) {
-                return null;
-            }
+        private void checkQuorum(Members current) {
             if (current.voters().size() == 1) {
-                return invalid(id, "is the only voter");
+                throw invalid(id, "is the only voter");
             }
             Members next = current.without(id);
             List<Long> down =
@@ -221,13 +184,12 @@ final class MembershipRequests {
                             .map(ServerId::value)
                             .toList();
             if (2 * down.size() >= next.voters().size()) {
-                return new RaftException(
+                throw new RaftException(
                         FailureReason.TIMED_OUT,
                         ("without member %d the cluster would have no majority, because the voters"
                                         + " %s are not connected; start or remove those first")
                                 .formatted(id.value(), down));
             }
-            return null;
         }
 
         private boolean isComplete(Members members) {
@@ -259,20 +221,22 @@ final class MembershipRequests {
             return new RaftException(FailureReason.TIMED_OUT, message, true);
         }
 
-        /** Even after {@code Changed}, only the next attempt sees the target state here. */
-        private Membership resultOf(Attempt<RaftException> attempt) {
+        @Override
+        protected Members confirm(Members current) {
             Members committed = events.committed();
-            return switch (attempt) {
-                case Attempt.Changed(Members next) when removesSelf() -> new Membership(next);
-                case Attempt.InEffect(Members current)
-                        when isComplete(current) && isComplete(committed) ->
-                        new Membership(committed);
-                case Attempt.Changed(Members next) -> throw waiting(next);
-                case Attempt.InEffect<?> pending -> throw waiting(committed);
-                case Attempt.Invalid(RaftException violation) -> throw violation;
-                case Attempt.Unread<?> unread -> throw RaftException.of(unread.why());
-                case Attempt.Unknown(Reason why) -> throw RaftException.ofWrite(why);
-                case Attempt.Refused(Refusal why) ->
+            if (isComplete(current) && isComplete(committed)) {
+                return committed;
+            }
+            throw waiting(committed);
+        }
+
+        /** Even after {@code Changed}, only the next attempt sees the target state here. */
+        private Members onAnswer(ChangeOutcome outcome, Members next) {
+            return switch (outcome) {
+                case ChangeOutcome.Changed() when removesSelf() -> next;
+                case ChangeOutcome.Changed() -> throw waiting(next);
+                case ChangeOutcome.Unknown(Reason why) -> throw RaftException.ofWrite(why);
+                case ChangeOutcome.Refused(Refusal why) ->
                         throw why == Refusal.BAD_CONFIGURATION
                                 ? invalid(
                                         id,

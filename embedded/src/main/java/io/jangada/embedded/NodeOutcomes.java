@@ -1,6 +1,8 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.node.CloseSessionOutcome;
+import io.jangada.node.Node;
 import io.jangada.node.NodeMetrics;
 import io.jangada.node.OpenSessionOutcome;
 import io.jangada.node.Outcome;
@@ -14,6 +16,7 @@ import io.jangada.node.session.SessionId;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
@@ -43,7 +46,7 @@ final class NodeOutcomes {
 
     /** Turns the exception of a failed proposal back into an outcome. */
     static <R> RaftOutcome<R> toOutcome(Throwable thrown) {
-        if (RequestGate.unwrap(thrown) instanceof RaftException failure) {
+        if (RetryLoop.unwrap(thrown) instanceof RaftException failure) {
             return failure.toOutcome();
         }
         throw new CompletionException(thrown);
@@ -84,6 +87,11 @@ final class NodeOutcomes {
             case CloseSessionOutcome.Rejected(var error) -> throw failureOf(error);
             case CloseSessionOutcome.Failed(var reason) -> throw RaftException.ofWrite(reason);
         }
+    }
+
+    /** Completes with the read index once a read is linearizable. */
+    static CompletableFuture<Long> readBarrier(Node<?> node) {
+        return node.read().thenApply(NodeOutcomes::indexOf);
     }
 
     static long indexOf(ReadOutcome outcome) {

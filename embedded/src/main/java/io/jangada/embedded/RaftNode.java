@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.node.Config;
 import io.jangada.node.DurableStateMachine;
@@ -64,17 +65,14 @@ public final class RaftNode<R> implements AutoCloseable {
     private static final Duration SESSION_IDLE_TIMEOUT = Duration.ofHours(1);
 
     private final ServerId self;
-    private final String cluster;
+    private final MemberSettings settings;
     private final Host<?> host;
     private final BootGuard bootGuard;
     private final CallbackExecutor callbacks;
     private final MemberEvents events;
     private final RequestGate gate;
     private final Node<R> node;
-    private final PeerUrls urls;
     private final Duration requestTimeout;
-    private final Duration stateMachineTimeout;
-    private final Duration closeTimeout;
     private final long electionTimeoutNanos;
     private final MembershipRequests changer;
     private final TransferForwarder transfers;
@@ -87,7 +85,7 @@ public final class RaftNode<R> implements AutoCloseable {
         GrpcTransport transport = host.transport();
         long clusterId = host.storage().identity().clusterId();
         this.self = config.self();
-        this.cluster = settings.cluster();
+        this.settings = settings;
         this.host = host;
         this.bootGuard = host.bootGuard();
         this.callbacks = new CallbackExecutor("jangada-" + self + "-callback", settings.executor());
@@ -99,17 +97,12 @@ public final class RaftNode<R> implements AutoCloseable {
         } catch (UncheckedIOException unbound) {
             throw new IOException(unbound.getMessage(), unbound.getCause());
         }
-        this.stateMachineTimeout = settings.stateMachineTimeout();
-        this.closeTimeout = settings.closeTimeout();
-        this.urls = settings.urls();
-        this.requestTimeout = Duration.ofNanos(config.requestTimeout());
+        this.requestTimeout = settings.requestTimeout();
         this.electionTimeoutNanos = config.core().electionTimeoutMin();
-        this.changer = new MembershipRequests(node, transport, events, gate, electionTimeoutNanos);
+        this.changer = new MembershipRequests(node, host, events, gate, electionTimeoutNanos);
         this.transfers = new TransferForwarder(node, transport, gate, requestTimeout);
-        transport.setRequestHandler(transfers::answer);
-        this.backups =
-                new BackupSource(
-                        node, gate, requestTimeout, stateMachineTimeout, cluster, clusterId);
+        transport.setRequestHandler(transfers);
+        this.backups = new BackupSource(node, gate, settings, clusterId);
         settings.listeners().forEach(events::addListener);
         node.addListener(events);
         events.awaitInitialState(host.environment(), requestTimeout);
@@ -150,7 +143,7 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     public CompletableFuture<Void> awaitReady(Duration timeout) {
         Arguments.requireDuration("timeout", timeout);
-        return retry(timeout, () -> RetryLoop.readBarrier(node).thenAccept(index -> {}));
+        return retry(timeout, () -> NodeOutcomes.readBarrier(node).thenAccept(index -> {}));
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> retry(
@@ -355,7 +348,8 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     private List<String> urls(String address) {
-        return List.of(urls.toUrl("the address", PeerUrls.requirePeerAddress("address", address)));
+        String checked = PeerUrls.requirePeerAddress("address", address);
+        return List.of(settings.urls().toUrl("the address", checked));
     }
 
     /** Returns the latest membership that this member knows to be committed. */
@@ -390,7 +384,7 @@ public final class RaftNode<R> implements AutoCloseable {
     public CompletableFuture<Long> snapshot() {
         var refusal = NodeOutcomes.snapshotRefusal(node.metrics(), RaftException::ofWrite);
         return gate.submit(() ->
-                node.saveSnapshot(stateMachineTimeout)
+                node.saveSnapshot(settings.stateMachineTimeout())
                         .thenApply(outcome -> NodeOutcomes.snapshotIndexOf(outcome, refusal)));
     }
 
@@ -457,7 +451,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Returns the cluster's name. */
     public String cluster() {
-        return cluster;
+        return settings.cluster();
     }
 
     /** Returns this member's view of itself and of the cluster. */
@@ -500,9 +494,9 @@ public final class RaftNode<R> implements AutoCloseable {
         var unused = released.whenComplete((none, failure) -> closed.complete(null));
         if (running) {
             host.drain();
-            node.stop(closeTimeout);
+            node.stop(settings.closeTimeout());
         } else {
-            node.close(closeTimeout);
+            node.close(settings.closeTimeout());
         }
         awaitClosed();
         if (released.isCompletedExceptionally()
@@ -521,7 +515,8 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Allows for the three election timeouts that another caller may spend before it closes. */
     private void awaitClosed() {
-        host.environment().await(closed, closeTimeout.toNanos() + 3 * electionTimeoutNanos);
+        host.environment()
+                .await(closed, settings.closeTimeout().toNanos() + 3 * electionTimeoutNanos);
         if (!closed.isDone()) {
             throw new UncheckedIOException(
                     new IOException(

@@ -1,5 +1,6 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.node.Node;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.RequestTracker;

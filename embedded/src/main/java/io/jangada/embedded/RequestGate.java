@@ -1,11 +1,13 @@
 package io.jangada.embedded;
 
 import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.RetryLoop;
+import io.jangada.node.Node;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -18,7 +20,7 @@ import java.util.function.Supplier;
  * <p>A request counts as pending until the executor takes its completion, so the limit also bounds
  * the queue of a blocked executor. Thread-safe.
  */
-final class RequestGate {
+final class RequestGate implements RetryLoop.Policy {
     /** Above the node's own limits for proposals and reads together. */
     static final int PENDING_MAX = 1 << 17;
 
@@ -38,15 +40,20 @@ final class RequestGate {
         this.stopReason = stopReason;
     }
 
-    /** The clock and the timer of the requests. */
-    HostEnvironment environment() {
+    @Override
+    public HostEnvironment environment() {
         return environment;
     }
 
-    /** The failure for a request that would start now, or null if the member is running. */
-    @Nullable RaftException stopped() {
+    @Override
+    public @Nullable RaftException stopped() {
         String reason = stopReason.get();
         return reason == null ? null : new RaftException(FailureReason.STOPPED, reason);
+    }
+
+    /** Repeats a read until one is linearizable. It completes on the member's threads. */
+    CompletableFuture<Long> readBarrier(Node<?> node, Duration timeout) {
+        return RetryLoop.run(timeout, this, loop -> NodeOutcomes.readBarrier(node));
     }
 
     /** Starts a request whose failure is an exception. */
@@ -96,13 +103,35 @@ final class RequestGate {
         if (failure == null) {
             future.complete(value);
         } else {
-            future.completeExceptionally(unwrap(failure));
+            future.completeExceptionally(RetryLoop.unwrap(failure));
         }
     }
 
-    /** Removes the wrapper that a dependent stage puts around an exception. */
-    static Throwable unwrap(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return failure instanceof CompletionException && cause != null ? cause : failure;
+    @Override
+    public RaftException noResponse(Duration timeout) {
+        return new RaftException(
+                FailureReason.TIMED_OUT,
+                "no response within %d ms; a majority may be down or unreachable"
+                        .formatted(timeout.toMillis()));
+    }
+
+    /** After {@code STOPPED} the next round fails at once, with the cause of the stop. */
+    @Override
+    public boolean isTransient(Throwable failure) {
+        return failure instanceof RaftException raft
+                && switch (raft.reason()) {
+                    case BUSY, NO_LEADER, BEHIND, NO_SPACE, TIMED_OUT, STOPPED -> true;
+                    case TOO_LARGE, SESSION_EXPIRED, UNSUPPORTED, INVALID -> false;
+                };
+    }
+
+    @Override
+    public boolean mayHaveTakenEffect(Throwable failure) {
+        return failure instanceof RaftException raft && raft.mayHaveTakenEffect();
+    }
+
+    @Override
+    public Throwable asUnknown(Throwable failure) {
+        return failure instanceof RaftException raft ? raft.asUnknown() : failure;
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.embedded;
 
 import io.jangada.embedded.internal.TransferRequest;
+import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.node.Node;
 import io.jangada.node.TransferOutcome;
 import io.jangada.raft.Bytes;
@@ -8,6 +9,7 @@ import io.jangada.raft.Members;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
+import io.jangada.transport.Answerer;
 import io.jangada.transport.GrpcTransport;
 
 import org.jspecify.annotations.Nullable;
@@ -21,24 +23,13 @@ import java.util.function.Consumer;
  * Transfers leadership from any member, by asking the leader. A request names the leader's term, so
  * a delayed or repeated one cannot depose the next leader. Thread-safe.
  */
-final class TransferForwarder {
+record TransferForwarder(Node<?> node, GrpcTransport transport, RequestGate gate, Duration timeout)
+        implements Answerer {
     /** The response if the target did not take over. Any other makes the requester look again. */
     private static final Bytes FAILED = Bytes.owned(new byte[] {1});
 
     private static final Bytes ENDED = Bytes.owned(new byte[] {0});
     private static final Bytes BEHIND = Bytes.owned(new byte[] {2});
-
-    private final Node<?> node;
-    private final GrpcTransport transport;
-    private final RequestGate gate;
-    private final Duration timeout;
-
-    TransferForwarder(Node<?> node, GrpcTransport transport, RequestGate gate, Duration timeout) {
-        this.node = node;
-        this.transport = transport;
-        this.gate = gate;
-        this.timeout = timeout;
-    }
 
     /** Completes with the new leader's id. A null target means any other voter. */
     CompletableFuture<Long> transfer(@Nullable ServerId to) {
@@ -47,7 +38,7 @@ final class TransferForwarder {
                 timeout,
                 gate,
                 loop ->
-                        RetryLoop.readBarrier(node)
+                        NodeOutcomes.readBarrier(node)
                                 .thenCompose(index -> attempt(loop, to, firstLeader)));
     }
 
@@ -71,7 +62,7 @@ final class TransferForwarder {
                 response -> answered.complete(response == null ? ENDED : response);
         Bytes request = new TransferRequest(status.currentTerm(), to).encode();
         if (leader.equals(status.self())) {
-            answer(node, request, onResponse);
+            answer(leader, request, onResponse);
         } else {
             transport.ask(leader, request, timeout, onResponse);
         }
@@ -103,8 +94,8 @@ final class TransferForwarder {
         }
     }
 
-    /** Handles another member's request; see {@link io.jangada.transport.Answerer}. */
-    void answer(ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) {
+    @Override
+    public void answer(ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) {
         answer(node, request, callback);
     }
 

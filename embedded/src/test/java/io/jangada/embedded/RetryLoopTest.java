@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.node.Reason;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 

@@ -22,36 +22,21 @@ import java.util.function.ToLongFunction;
  * Registers the gauges and counters that every member has. The registry reads them on its own
  * threads, and refers to the member only weakly.
  */
-final class MemberMeters {
+record MemberMeters(Node<?> member, MeterRegistry registry, Tags tags, Consumer<Meter> registered) {
     private static final String RUNNING = "jangada.running";
     private static final String ENTRIES = "entries";
-
-    private final Node<?> member;
-    private final MeterRegistry registry;
-    private final Tags tags;
-    private final Consumer<Meter> registered;
-
-    private MemberMeters(
-            Node<?> member, MeterRegistry registry, Tags tags, Consumer<Meter> registered) {
-        this.member = member;
-        this.registry = registry;
-        this.tags = tags;
-        this.registered = registered;
-    }
 
     static boolean areRegistered(MeterRegistry registry, Tags tags) {
         return registry.find(RUNNING).tags(tags).meter() != null;
     }
 
-    static void register(
-            Node<?> member, MeterRegistry registry, Tags tags, Consumer<Meter> registered) {
-        MemberMeters meters = new MemberMeters(member, registry, tags, registered);
-        meters.registerLeadership();
-        meters.registerLog();
-        meters.registerQueues();
-        meters.registerSnapshots();
-        meters.registerRepairs();
-        meters.registerSessions();
+    void register() {
+        registerLeadership();
+        registerLog();
+        registerQueues();
+        registerSnapshots();
+        registerRepairs();
+        registerSessions();
     }
 
     private void registerLeadership() {

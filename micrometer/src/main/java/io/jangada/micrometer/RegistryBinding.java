@@ -30,7 +30,7 @@ final class RegistryBinding {
         this.node = node;
         this.registry = registry;
         this.meters = meters;
-        MemberMeters.register(node, registry, tags, meters::add);
+        new MemberMeters(node, registry, tags, meters::add).register();
         this.latencies = new LatencyTimers(registry, tags, meters::add);
         this.followers = new FollowerMeters(node, registry, tags);
     }

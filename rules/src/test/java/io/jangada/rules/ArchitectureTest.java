@@ -262,7 +262,12 @@ final class ArchitectureTest {
                 .check(all);
         ArchitectureRules.onlyUsedThrough(
                         "io.jangada.server.legacy",
-                        Set.of("StoreSelector", "StoreDirectory", "MemberHeap"))
+                        Set.of(
+                                "StoreSelector",
+                                "StoreDirectory",
+                                "MemberHeap",
+                                "MemberState",
+                                "RestoreReport"))
                 .check(all);
     }
 

@@ -25,7 +25,7 @@ final class ServerThreadsTest {
                         "cli.ServerCommand",
                         "datadir.StoreDirectory",
                         "log.LogWriter",
-                        "member.MemberHeap",
+                        "legacy.LegacyHeap",
                         "member.MemberSupervisor",
                         "member.OutOfMemoryGuard",
                         "memory.JvmRestart",

@@ -98,16 +98,8 @@ public final class Authority {
 
     /** Creates a CA with a new key and a self-signed certificate that expires at {@code until}. */
     public static Authority create(String name, Instant until) {
-        KeyPair pair = generateKeyPair();
-        X509v3CertificateBuilder builder =
-                builder(new Subject(name, List.of(), false), pair, null, Instant.now(), until);
-        return new Authority(
-                sign(
-                        builder,
-                        pair,
-                        pair.getPrivate(),
-                        true,
-                        new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign)));
+        Subject subject = new Subject(name, List.of(), false);
+        return new Authority(newCertificate(subject, true, null, Instant.now(), until));
     }
 
     /**
@@ -124,10 +116,7 @@ public final class Authority {
      * configured to generate its own.
      */
     public static Issued selfSigned(Subject subject, Instant until) {
-        KeyPair pair = generateKeyPair();
-        X509v3CertificateBuilder builder = builder(subject, pair, null, Instant.now(), until);
-        addUsageAndHosts(builder, subject);
-        return sign(builder, pair, pair.getPrivate(), false, leafKeyUsage());
+        return newCertificate(subject, false, null, Instant.now(), until);
     }
 
     /**
@@ -143,10 +132,7 @@ public final class Authority {
      * {@code until}.
      */
     public Issued issue(Subject subject, Instant from, Instant until) {
-        KeyPair pair = generateKeyPair();
-        X509v3CertificateBuilder builder = builder(subject, pair, own.certificate, from, until);
-        addUsageAndHosts(builder, subject);
-        return sign(builder, pair, own.key, false, leafKeyUsage());
+        return newCertificate(subject, false, own, from, until);
     }
 
     /**
@@ -200,11 +186,7 @@ public final class Authority {
     }
 
     private static X509v3CertificateBuilder builder(
-            Subject subject,
-            KeyPair pair,
-            @Nullable X509Certificate issuer,
-            Instant from,
-            Instant until) {
+            Subject subject, KeyPair pair, @Nullable Issued issuer, Instant from, Instant until) {
         var name = new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, subject.name).build();
         BigInteger serial = new BigInteger(SERIAL_BITS, new SecureRandom()).add(BigInteger.ONE);
         Date begin = Date.from(from.minus(BACKDATE));
@@ -212,14 +194,11 @@ public final class Authority {
         return issuer == null
                 ? new JcaX509v3CertificateBuilder(name, serial, begin, end, name, pair.getPublic())
                 : new JcaX509v3CertificateBuilder(
-                        issuer, serial, begin, end, name, pair.getPublic());
+                        issuer.certificate, serial, begin, end, name, pair.getPublic());
     }
 
-    private static KeyUsage leafKeyUsage() {
-        return new KeyUsage(KeyUsage.digitalSignature | KeyUsage.keyEncipherment);
-    }
-
-    private static void addUsageAndHosts(X509v3CertificateBuilder builder, Subject subject) {
+    private static void addUsageAndHosts(X509v3CertificateBuilder builder, Subject subject)
+            throws IOException {
         KeyPurposeId clientAuth = KeyPurposeId.id_kp_clientAuth;
         KeyPurposeId[] uses =
                 subject.serves
@@ -227,14 +206,9 @@ public final class Authority {
                         : new KeyPurposeId[] {clientAuth};
         GeneralName[] hosts =
                 subject.hosts.stream().map(Authority::toGeneralName).toArray(GeneralName[]::new);
-        try {
-            builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(uses));
-            if (hosts.length > 0) {
-                builder.addExtension(
-                        Extension.subjectAlternativeName, false, new GeneralNames(hosts));
-            }
-        } catch (IOException e) {
-            throw new IllegalStateException("cannot encode the certificate's extensions", e);
+        builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(uses));
+        if (hosts.length > 0) {
+            builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(hosts));
         }
     }
 
@@ -247,20 +221,26 @@ public final class Authority {
         return new GeneralName(GeneralName.dNSName, host.replaceFirst("\\.$", ""));
     }
 
-    private static Issued sign(
-            X509v3CertificateBuilder builder,
-            KeyPair pair,
-            PrivateKey issuerKey,
-            boolean isCa,
-            KeyUsage usage) {
+    /** Creates a key and its certificate, which is self-signed if {@code issuer} is null. */
+    private static Issued newCertificate(
+            Subject subject, boolean isCa, @Nullable Issued issuer, Instant from, Instant until) {
+        KeyPair pair = generateKeyPair();
+        X509v3CertificateBuilder builder = builder(subject, pair, issuer, from, until);
+        int usage =
+                isCa
+                        ? KeyUsage.keyCertSign | KeyUsage.cRLSign
+                        : KeyUsage.digitalSignature | KeyUsage.keyEncipherment;
         try {
+            if (!isCa) {
+                addUsageAndHosts(builder, subject);
+            }
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(isCa));
-            builder.addExtension(Extension.keyUsage, true, usage);
+            builder.addExtension(Extension.keyUsage, true, new KeyUsage(usage));
             builder.addExtension(
                     Extension.subjectKeyIdentifier,
                     false,
                     new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
-            var signed = builder.build(signer(issuerKey));
+            var signed = builder.build(signer(issuer == null ? pair.getPrivate() : issuer.key));
             return new Issued(
                     new JcaX509CertificateConverter().getCertificate(signed), pair.getPrivate());
         } catch (GeneralSecurityException | OperatorCreationException | IOException e) {

@@ -19,6 +19,7 @@ import io.jangada.transport.internal.handshake.RateLimitedLog;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.GrpcVersions;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.TransportHost;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -35,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The {@link Transport} that connects members over gRPC, with three connections to each peer and
@@ -55,6 +58,7 @@ public final class GrpcTransport implements Transport {
     /** Guards changes to the set of connections. */
     private final Object connectionsLock = new Object();
 
+    private final TransportHost host;
     private final PeerSockets sockets;
     // Written once by start, read by every sender.
     private volatile Map<ConnectionType, ConnectionGroup> groups = Map.of();
@@ -95,11 +99,15 @@ public final class GrpcTransport implements Transport {
             Incarnations incarnations,
             @Nullable BootGuard bootGuard,
             Supplier<PeerSockets> newSockets) {
-        this.sockets = newSockets.get();
+        this.host = TransportHost.of(newSockets);
+        this.sockets = host.get();
         this.bootGuard = bootGuard;
         this.settings = settings;
-        this.peers = new PeerDirectory(settings, warnings, System::nanoTime);
+        this.peers = new PeerDirectory(settings, warnings, host.clock()::now);
         this.helloExchange = new HelloExchange(settings, peers, incarnations, bootGuard);
+        if (host.clusterToken() != null) {
+            helloExchange.setClusterToken(host.clusterToken());
+        }
     }
 
     @Override
@@ -175,6 +183,7 @@ public final class GrpcTransport implements Transport {
                                 receiver,
                                 counters(peer),
                                 warnings,
+                                host,
                                 sockets,
                                 loop),
                 loop);
@@ -182,21 +191,19 @@ public final class GrpcTransport implements Transport {
 
     /** A peer that calls this member knows it now, for example because it was just added. */
     private void reconnectEarly(ServerId peer) {
-        for (ConnectionType type : ConnectionType.values()) {
-            OutboundConnection connection = connection(type, peer);
-            if (connection != null) {
-                connection.reconnectEarly();
-            }
-        }
+        connections(peer).forEach(OutboundConnection::reconnectEarly);
     }
 
-    void setClusterToken(String token) {
-        helloExchange.setClusterToken(token);
+    private Stream<OutboundConnection> connections(ServerId peer) {
+        return groups.values().stream().map(group -> group.get(peer)).filter(Objects::nonNull);
     }
 
     private PeerCounters counters(ServerId peer) {
         return counters.computeIfAbsent(
-                peer, ignored -> new PeerCounters(nanos -> roundTripListener.accept(peer, nanos)));
+                peer,
+                ignored ->
+                        new PeerCounters(
+                                host.clock(), nanos -> roundTripListener.accept(peer, nanos)));
     }
 
     @Override
@@ -328,12 +335,7 @@ public final class GrpcTransport implements Transport {
 
     /** Returns the bytes queued in memory for {@code peer}, over all three connections. */
     public long waitingBytes(ServerId peer) {
-        long bytes = 0;
-        for (ConnectionType type : ConnectionType.values()) {
-            OutboundConnection connection = connection(type, peer);
-            bytes += connection == null ? 0 : connection.queuedBytes();
-        }
-        return bytes;
+        return connections(peer).mapToLong(OutboundConnection::queuedBytes).sum();
     }
 
     @Override

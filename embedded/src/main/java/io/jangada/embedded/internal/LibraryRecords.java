@@ -1,5 +1,6 @@
 package io.jangada.embedded.internal;
 
+import io.jangada.embedded.internal.backup.Sha256;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.ClusterRecord.Mode;
 import io.jangada.raft.ServerId;
@@ -7,8 +8,6 @@ import io.jangada.transport.Addresses;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -45,12 +44,8 @@ public final class LibraryRecords {
 
     /** Returns the first 64 bits of the SHA-256 of {@code text}. */
     public static long digest(String text) {
-        try {
-            MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-            return ByteBuffer.wrap(sha256.digest(text.getBytes(StandardCharsets.UTF_8))).getLong();
-        } catch (NoSuchAlgorithmException missing) {
-            throw new IllegalStateException("every JDK has SHA-256", missing);
-        }
+        byte[] hash = Sha256.newDigest().digest(text.getBytes(StandardCharsets.UTF_8));
+        return ByteBuffer.wrap(hash).getLong();
     }
 
     public static String encode(ClusterRecord record) {

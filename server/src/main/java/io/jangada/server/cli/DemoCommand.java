@@ -64,9 +64,7 @@ public final class DemoCommand implements Callable<Integer> {
         List<DemoMember.Plan> plans = new ArrayList<>();
         for (int i = 0; i < ports.size(); i++) {
             plans.add(new DemoMember.Plan("n" + (i + 1), ports.get(i), home));
-        }
-        for (DemoMember.Plan plan : plans) {
-            plan.checkPorts();
+            plans.getLast().checkPorts();
         }
         prepare(home, ports.getFirst());
         ShutdownSignals.install(stopping::countDown);

@@ -76,10 +76,9 @@ public final class RepairCommand implements Callable<Integer> {
                     : endWithoutRepair(report);
         }
         if (report.directory().refusals().stream().anyMatch(this::hasOtherRemedy)) {
-            System.err.println(
-                    "jangada: %s cannot be repaired until this is resolved: %s; run \"jangada verify\" for the remedy"
-                            .formatted(directory, refusalReason(report)));
-            return EXIT_CORRUPT;
+            return stillCorrupt(
+                    "cannot be repaired until this is resolved: %s; run \"jangada verify\" for the remedy"
+                            .formatted(refusalReason(report)));
         }
         Repair.Plan plan = plan(report);
         if (storeCorrupt && plan.impossible() == null && plan.damages().isEmpty()) {
@@ -94,30 +93,25 @@ public final class RepairCommand implements Callable<Integer> {
         }
         print(plan, report);
         if (plan.impossible() != null || plan.damages().isEmpty()) {
-            System.err.println(
-                    "jangada: "
-                            + directory
-                            + " cannot be repaired: "
-                            + (plan.impossible() == null
-                                    ? refusalReason(report)
-                                    : plan.impossible()));
-            return EXIT_CORRUPT;
+            String why = plan.impossible() == null ? refusalReason(report) : plan.impossible();
+            return stillCorrupt("cannot be repaired: " + why);
         }
         return yes ? execute(report) : endDryRun();
     }
 
     private int endWithoutRepair(ServerVerifier.Report report) {
-        System.out.println(
-                directory
-                        + ": nothing to repair; the server can start on this directory"
-                        + (report.directory().awaitsEntries()
-                                ? ", and fetches its damaged log entries from the other members"
-                                        + (force
-                                                ? ""
-                                                : ". If those are lost, --force discards the"
-                                                        + " entries")
-                                : ""));
+        String line = directory + ": nothing to repair; the server can start on this directory";
+        if (report.directory().awaitsEntries()) {
+            line += ", and fetches its damaged log entries from the other members";
+            line += force ? "" : ". If those are lost, --force discards the entries";
+        }
+        System.out.println(line);
         return 0;
+    }
+
+    private int stillCorrupt(String why) {
+        System.err.println("jangada: " + directory + " " + why);
+        return EXIT_CORRUPT;
     }
 
     private boolean hasOtherRemedy(Finding finding) {
@@ -177,18 +171,15 @@ public final class RepairCommand implements Callable<Integer> {
     private ServerVerifier.Report inspectAgain() throws StartupException {
         ServerVerifier.Report after = new ServerVerifier(directory, false).report();
         if (!after.directory().canStart()) {
-            System.err.println(
-                    "jangada: "
-                            + directory
-                            + " still cannot be started after the repair: "
-                            + refusalReason(after));
+            stillCorrupt("still cannot be started after the repair: " + refusalReason(after));
         }
         return after;
     }
 
     private Repair.Plan plan(ServerVerifier.Report report) throws StartupException {
-        ProgressLine progress = ProgressLine.onStderr();
-        try (Disk disk = ReadOnlyDisk.open(directory.resolve("member"), progress::addBytesRead)) {
+        try (ProgressLine progress = ProgressLine.onStderr();
+                Disk disk =
+                        ReadOnlyDisk.open(directory.resolve("member"), progress::addBytesRead)) {
             return Repair.plan(
                     disk,
                     report.directory().expectedIdentity(),
@@ -196,8 +187,6 @@ public final class RepairCommand implements Callable<Integer> {
                     positionAfterRepair(report));
         } catch (IOException failed) {
             throw new StartupException("data directory " + directory + " cannot be read", failed);
-        } finally {
-            progress.close();
         }
     }
 

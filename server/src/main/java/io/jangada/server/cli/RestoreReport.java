@@ -5,16 +5,14 @@ import static io.jangada.server.cli.BackupStatusFormatter.formatSize;
 import io.jangada.database.ImportedImage;
 import io.jangada.node.ClusterVersion;
 import io.jangada.server.datadir.ServerRestore;
-import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcdfile.EtcdSnapshotFile;
+import io.jangada.server.legacy.LegacyHeap;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /** What {@code snapshot restore} tells the operator about the restored store. */
 record RestoreReport(ServerRestore restore) {
-    private static final long MIB = 1 << 20;
-
     /** A suggested quota leaves room for writes until the next compaction. */
     private static final int QUOTA_PER_STORE = 2;
 
@@ -66,9 +64,7 @@ record RestoreReport(ServerRestore restore) {
                 warnings.add(tooFull);
             }
         } else if (store >= defaultQuotaBytes) {
-            warnings.add(
-                    "at cluster version 1 the store is in memory, and that quota needs JANGADA_JAVA_OPTS=-Xmx%dm"
-                            .formatted(Math.ceilDiv(wanted, ClusterQuota.capForHeap(MIB))));
+            warnings.add(LegacyHeap.adviceForQuota(wanted));
         }
         return warnings;
     }

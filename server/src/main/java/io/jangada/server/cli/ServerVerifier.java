@@ -52,13 +52,12 @@ final class ServerVerifier extends DirectoryVerifier<StartupException> {
         ForeignDataCheck.checkOffline(directory);
         requireMemberData();
         Path member = directory.resolve(DataDirectory.MEMBER);
-        try (Disk disk = ReadOnlyDisk.open(member, progress::addBytesRead)) {
+        try (progress;
+                Disk disk = ReadOnlyDisk.open(member, progress::addBytesRead)) {
             VerifiedDirectory verified = verify(disk);
             return new Report(verified, store, snapshot);
         } catch (IOException | EngineException failed) {
             throw new StartupException("data directory " + directory + " cannot be read", failed);
-        } finally {
-            progress.close();
         }
     }
 
@@ -68,19 +67,16 @@ final class ServerVerifier extends DirectoryVerifier<StartupException> {
                     "%s is a file, not a data directory; to check a backup, run: jangada snapshot status %1$s"
                             .formatted(directory));
         }
-        String[] files = directory.resolve(DataDirectory.MEMBER).toFile().list();
-        String advice = "; give the directory that is the server's --data-dir";
-        if (!Files.isDirectory(directory.resolve(DataDirectory.MEMBER))) {
+        Path member = directory.resolve(DataDirectory.MEMBER);
+        String[] files = member.toFile().list();
+        if (!Files.isDirectory(member) || (files != null && files.length == 0)) {
+            String why =
+                    files == null
+                            ? "it has no subdirectory \"member\""
+                            : "its subdirectory \"member\" is empty";
             throw new StartupException(
-                    directory
-                            + " is not a data directory: it has no subdirectory \"member\""
-                            + advice);
-        }
-        if (files != null && files.length == 0) {
-            throw new StartupException(
-                    directory
-                            + " is not a data directory: its subdirectory \"member\" is empty"
-                            + advice);
+                    "%s is not a data directory: %s; give the directory that is the server's --data-dir"
+                            .formatted(directory, why));
         }
     }
 

@@ -91,30 +91,19 @@ public final class AuthTokenFlag {
     private static JwtTokens loadKeys(
             String method, SortedMap<String, String> options, Duration ttl)
             throws IOException, StartupException {
-        String privateKeyFile = options.get("priv-key");
-        String publicKeyFile = options.get("pub-key");
+        String privateKeyFile = options.getOrDefault("priv-key", "");
+        String publicKeyFile = options.getOrDefault("pub-key", privateKeyFile);
         boolean isSymmetric = method.startsWith("HS");
-        if (privateKeyFile == null && (isSymmetric || publicKeyFile == null)) {
+        if (privateKeyFile.isEmpty() && (isSymmetric || publicKeyFile.isEmpty())) {
             throw invalid("priv-key is missing");
         }
-        Key privateKey = null;
-        if (privateKeyFile != null) {
-            Path file = Path.of(privateKeyFile);
-            privateKey =
-                    isSymmetric
-                            ? new SecretKeySpec(
-                                    Files.readAllBytes(file), "HmacSHA" + method.substring(2))
-                            : Pem.key(file);
+        if (isSymmetric) {
+            byte[] secret = Files.readAllBytes(Path.of(privateKeyFile));
+            Key key = new SecretKeySpec(secret, "HmacSHA" + method.substring(2));
+            return new JwtTokens(method, key, key, ttl);
         }
-        Key publicKey =
-                isSymmetric && privateKey != null
-                        ? privateKey
-                        : Pem.publicKey(
-                                Path.of(
-                                        publicKeyFile == null
-                                                ? privateKeyFile + ""
-                                                : publicKeyFile));
-        return new JwtTokens(method, privateKey, publicKey, ttl);
+        Key privateKey = privateKeyFile.isEmpty() ? null : Pem.key(Path.of(privateKeyFile));
+        return new JwtTokens(method, privateKey, Pem.publicKey(Path.of(publicKeyFile)), ttl);
     }
 
     private static StartupException invalid(String reason) {

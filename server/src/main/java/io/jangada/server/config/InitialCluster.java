@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 
 /**
@@ -117,13 +118,8 @@ public record InitialCluster(SortedMap<String, List<MemberUrl>> peerUrls, String
     /** Returns the cluster in the syntax of {@code --initial-cluster}. */
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder();
-        peerUrls.forEach((name, urls) ->
-                urls.forEach(url ->
-                        text.append(text.isEmpty() ? "" : ",")
-                                .append(name)
-                                .append('=')
-                                .append(url)));
+        StringJoiner text = new StringJoiner(",");
+        peerUrls.forEach((name, urls) -> urls.forEach(url -> text.add(name + "=" + url)));
         return text.toString();
     }
 }

@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -60,7 +59,6 @@ public record SecurityConfig(
             List<MemberUrl> advertisedToClients,
             List<MemberUrl> peers,
             List<MemberUrl> advertisedToPeers) {
-
         /**
          * Only the listen URLs: an advertised URL may belong to a proxy that terminates TLS itself.
          */
@@ -123,16 +121,10 @@ public record SecurityConfig(
         }
         List<String> protocols = CipherFlags.protocols(flags, secure);
         List<String> suites = CipherFlags.suites(flags, protocols, warnings);
-        CertificateLoader sources = new CertificateLoader(flags, directory, warnings, secure);
-        Tls clients =
-                sources.tls(
-                        Side.CLIENTS,
-                        urls.clientListeners(),
-                        urls.allClientUrls(),
-                        protocols,
-                        suites);
-        Tls peers =
-                sources.tls(Side.PEERS, urls.allPeerUrls(), urls.allPeerUrls(), protocols, suites);
+        CertificateLoader sources =
+                new CertificateLoader(flags, directory, warnings, secure, protocols, suites);
+        Tls clients = sources.tls(Side.CLIENTS, urls.clientListeners(), urls.allClientUrls());
+        Tls peers = sources.tls(Side.PEERS, urls.allPeerUrls(), urls.allPeerUrls());
         boolean commonNameIsUser = clients != null && flags.get(ServerFlags.CLIENT_CERT_AUTH);
         return new SecurityConfig(
                 clients,
@@ -161,20 +153,19 @@ public record SecurityConfig(
 
     /** Loads certificates from files, or creates self-signed ones. */
     private record CertificateLoader(
-            Flags flags, Path directory, List<String> warnings, boolean secure) {
-
+            Flags flags,
+            Path directory,
+            List<String> warnings,
+            boolean secure,
+            List<String> protocols,
+            List<String> suites) {
         /**
          * Returns the TLS settings of one side, or null if it does not use TLS.
          *
          * @param listening the URLs that decide whether TLS is needed
          * @param all all listen and advertised URLs; a self-signed certificate covers their hosts
          */
-        @Nullable Tls tls(
-                Side side,
-                List<MemberUrl> listening,
-                List<MemberUrl> all,
-                List<String> protocols,
-                List<String> suites)
+        @Nullable Tls tls(Side side, List<MemberUrl> listening, List<MemberUrl> all)
                 throws StartupException {
             Flag<String> certificate = side.certificate;
             Flag<Boolean> auto = side.autoTls;
@@ -216,19 +207,15 @@ public record SecurityConfig(
             if (trustAll && flags.isSet(caFlag)) {
                 warnings.add(caFlag + " has no effect together with --peer-auto-tls");
             }
-            for (Flag<String> constraint :
-                    List.of(side.allowedNames, side.allowedHosts, side.revoked)) {
-                if ((!mutual || trustAll) && flags.isSet(constraint)) {
-                    warnings.add(
-                            "%s has no effect %s"
-                                    .formatted(
-                                            constraint,
-                                            trustAll
-                                                    ? "together with --peer-auto-tls"
-                                                    : "without "
-                                                            + caFlag
-                                                            + ": no certificate is requested from"
-                                                            + " the other side"));
+            String why =
+                    trustAll
+                            ? "together with --peer-auto-tls"
+                            : "without "
+                                    + caFlag
+                                    + ": no certificate is requested from the other side";
+            for (Flag<String> flag : List.of(side.allowedNames, side.allowedHosts, side.revoked)) {
+                if ((!mutual || trustAll) && flags.isSet(flag)) {
+                    warnings.add(flag + " has no effect " + why);
                 }
             }
         }
@@ -318,8 +305,7 @@ public record SecurityConfig(
                     }
                 }
                 FileDisk.create(folder.toAbsolutePath());
-                List<String> hosts =
-                        new ArrayList<>(urls.stream().map(MemberUrl::host).distinct().toList());
+                List<String> hosts = urls.stream().map(MemberUrl::host).distinct().toList();
                 Authority.selfSigned(
                                 new Authority.Subject("jangada", hosts, true),
                                 Instant.now().plus(Duration.ofDays(years * DAYS_PER_YEAR)))

@@ -111,7 +111,6 @@ public record ServerConfig(
         boolean extensiveMetrics,
         LogSettings log,
         List<String> warnings) {
-
     /** The same default as in etcd. */
     public static final long DEFAULT_QUOTA_BYTES = 2L << 30;
 
@@ -159,7 +158,8 @@ public record ServerConfig(
                         cluster.canonicalUrls(name, advertisePeers),
                         advertiseClients,
                         cluster,
-                        existing(flags, data, directory, cluster, warnings),
+                        flags.get(ServerFlags.INITIAL_CLUSTER_STATE).equals("existing")
+                                || data.hasMatchingMember(flags, directory, cluster, warnings),
                         flags.get(ServerFlags.STRICT_RECONFIG_CHECK),
                         flags.get(ServerFlags.MAX_LEARNERS, warnings).intValue(),
                         flags.get(ServerFlags.LEADER_PRIORITY, warnings).intValue(),
@@ -218,22 +218,6 @@ public record ServerConfig(
             return; // The data directory overrides the --initial-* flags.
         }
         cluster.requireMember(name, advertisePeerUrls);
-    }
-
-    /**
-     * Whether the cluster exists: the flag says so, or the data directory holds a member with the
-     * name and the token of these flags.
-     */
-    private static boolean existing(
-            Flags flags,
-            ExistingData data,
-            Path directory,
-            InitialCluster cluster,
-            List<String> warnings)
-            throws StartupException {
-        String state = flags.get(ServerFlags.INITIAL_CLUSTER_STATE);
-        return state.equals("existing")
-                || data.hasMatchingMember(flags, directory, cluster, warnings);
     }
 
     /**

@@ -14,7 +14,6 @@ import java.nio.file.FileSystemException;
 public final class StartupException extends Exception {
     private static final long serialVersionUID = 1;
 
-    private final String userMessage;
     private final boolean removed;
 
     public StartupException(String userMessage) {
@@ -23,7 +22,6 @@ public final class StartupException extends Exception {
 
     private StartupException(String userMessage, boolean removed) {
         super(userMessage);
-        this.userMessage = userMessage;
         this.removed = removed;
     }
 
@@ -46,7 +44,7 @@ public final class StartupException extends Exception {
     }
 
     public String userMessage() {
-        return userMessage;
+        return String.valueOf(getMessage());
     }
 
     /** Removes exception names, which a message from a lower layer may quote, and adds advice. */

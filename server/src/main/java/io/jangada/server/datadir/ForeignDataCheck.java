@@ -11,6 +11,7 @@ import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.etcdfile.EtcdSchema;
 
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +108,7 @@ public final class ForeignDataCheck {
         try {
             return Files.isRegularFile(file)
                     && (BackupFile.hasMagicNumber(file)
-                            || (BboltReader.isBbolt(file) && Files.size(file) % 512 == 32));
+                            || (BboltReader.isBbolt(file) && EtcdSchema.hasHash(Files.size(file))));
         } catch (IOException _) {
             return false;
         }

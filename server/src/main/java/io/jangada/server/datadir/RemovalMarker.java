@@ -17,22 +17,13 @@ import java.util.List;
  * Records in the data directory that the member was removed, so that every later start ends in the
  * same way, even when no peer can be reached. The file names the cluster and the member, because
  * --force-new-cluster turns the directory into another cluster, of which the member is a part.
+ *
+ * @param next learns of a removal once the marker is written
  */
-public final class RemovalMarker implements Stop {
+public record RemovalMarker(Path directory, ClusterRecord bootstrap, Stop next) implements Stop {
     static final String FILE = "removed";
 
     private static final System.Logger LOG = System.getLogger(RemovalMarker.class.getName());
-
-    private final Path file;
-    private final ClusterRecord bootstrap;
-    private final Stop next;
-
-    /** Writes the marker before it passes a removal on to {@code next}. */
-    public RemovalMarker(Path directory, ClusterRecord bootstrap, Stop next) {
-        this.file = directory.resolve(FILE);
-        this.bootstrap = bootstrap;
-        this.next = next;
-    }
 
     /** Throws if an earlier run recorded the removal of this member. */
     static void check(Path directory, ClusterRecord bootstrap) throws StartupException {
@@ -65,6 +56,7 @@ public final class RemovalMarker implements Stop {
 
     @Override
     public void removed(String reason) {
+        Path file = directory.resolve(FILE);
         try {
             DurableText.write(file, text(bootstrap) + "\n");
         } catch (IOException failed) {

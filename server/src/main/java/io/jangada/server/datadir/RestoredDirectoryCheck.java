@@ -47,10 +47,8 @@ public final class RestoredDirectoryCheck {
                                     + " --initial-advertise-peer-urls")
                             .formatted(listed));
         }
-        List<String> urls =
-                new ForcedCluster(bootstrap, MemberUrl.texts(config.advertisePeerUrls()))
-                        .peerUrls(members);
         List<String> advertised = MemberUrl.texts(config.advertisePeerUrls());
+        List<String> urls = new ForcedCluster(bootstrap, advertised).peerUrls(members);
         if (!urls.equals(advertised) && !advertised.equals(List.of(DEFAULT_PEER_URL))) {
             warnings.add(
                     ("the member list has the peer URLs %s for this restored member; other"

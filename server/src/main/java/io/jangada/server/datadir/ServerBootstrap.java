@@ -53,6 +53,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
     private final MemoryBudget budget;
     private final StoreDirectory store;
     private final Path path;
+    private final List<String> ownUrls;
     private final ServerDirectory directory;
 
     /** The directory before this start has changed it. */
@@ -65,18 +66,9 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
         this.budget = budget;
         this.store = store;
         this.path = config.dataDir();
+        this.ownUrls = MemberUrl.texts(config.advertisePeerUrls());
         this.directory = new ServerDirectory(path);
         this.found = new DirectoryLayout(path);
-    }
-
-    /**
-     * Like {@link #open(ServerConfig, MemoryBudget, StoreDirectory)}, but closes the store again.
-     */
-    public static Host<?> open(ServerConfig config) throws StartupException {
-        MemoryBudget budget = MemoryBudget.ofJvm();
-        try (StoreDirectory store = new StoreDirectory(config, budget, null)) {
-            return open(config, budget, store);
-        }
     }
 
     /**
@@ -157,14 +149,13 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
 
     @Override
     public ClusterRecord newRecord(SeedClient seeds) throws StartupException {
-        List<String> own = MemberUrl.texts(config.advertisePeerUrls());
-        return config.existing() ? join(seeds, own) : foundOrRejoin(seeds, own);
+        return config.existing() ? join(seeds) : foundOrRejoin(seeds);
     }
 
-    private ClusterRecord foundOrRejoin(SeedClient seeds, List<String> own) {
+    private ClusterRecord foundOrRejoin(SeedClient seeds) {
         ClusterRecord initial = ServerRecords.ofInitialMember(config);
-        Joining cluster = seeds.findFormerCluster(initial, own);
-        ServerId self = cluster == null ? null : findByPeerUrls(cluster.addresses(), own);
+        Joining cluster = seeds.findFormerCluster(initial, ownUrls);
+        ServerId self = cluster == null ? null : findSelf(cluster.addresses());
         if (cluster == null
                 || self == null
                 || (cluster.clusterId() == initial.clusterId()
@@ -179,7 +170,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
     }
 
     /** Joins a cluster to which this member was already added, and asks the peers for its ID. */
-    private ClusterRecord join(SeedClient seeds, List<String> own) throws StartupException {
+    private ClusterRecord join(SeedClient seeds) throws StartupException {
         List<String> others =
                 config.cluster().peerUrls().entrySet().stream()
                         .filter(member -> !member.getKey().equals(config.name()))
@@ -191,16 +182,16 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
                             + " --initial-cluster, which this member can ask for its ID");
         }
 
-        Predicate<Joining> listsMember = seed -> findByPeerUrls(seed.addresses(), own) != null;
+        Predicate<Joining> listsMember = seed -> findSelf(seed.addresses()) != null;
         SeedClient.Query query = new SeedClient.Query(0, listsMember, CALL_TIMEOUT);
         return switch (seeds.discover(others, query, PEER_START_TIMEOUT)) {
             case SeedClient.Found(String by, Joining response) -> {
-                ServerId self = Objects.requireNonNull(findByPeerUrls(response.addresses(), own));
+                ServerId self = Objects.requireNonNull(findSelf(response.addresses()));
                 LOG.log(Level.INFO, "peer {0} reports that this member has the ID {1}", by, self);
                 yield ClusterRecord.joined(response.initialCluster(), self, response);
             }
             case SeedClient.NotFound(String by, _) ->
-                    throw notAdded(by + " lists no member with the peer URLs " + own);
+                    throw notAdded(by + " lists no member with the peer URLs " + ownUrls);
             case SeedClient.NoResponse(var failures) -> {
                 Map.Entry<String, IOException> last = failures.lastEntry();
                 String why = last.getValue().getMessage();
@@ -218,9 +209,9 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
                         + MemberUrl.join(config.advertisePeerUrls()));
     }
 
-    private static @Nullable ServerId findByPeerUrls(Addresses addresses, List<String> own) {
+    private @Nullable ServerId findSelf(Addresses addresses) {
         for (Map.Entry<ServerId, List<String>> member : addresses.urls().entrySet()) {
-            if (new TreeSet<>(member.getValue()).equals(new TreeSet<>(own))) {
+            if (new TreeSet<>(member.getValue()).equals(new TreeSet<>(ownUrls))) {
                 return member.getKey();
             }
         }
@@ -240,11 +231,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
                 .create(config.maxClusterVersion() >= DurableDatabase.ENGINE_CLUSTER_VERSION);
         MonitoredDisk disk = new MonitoredDisk(directory.openMemberDisk(), store::headroomBytes);
         recovering = disk;
-        NewCluster forced =
-                forceNow
-                        ? new ForcedCluster(record, MemberUrl.texts(config.advertisePeerUrls()))
-                                .create()
-                        : null;
+        NewCluster forced = forceNow ? new ForcedCluster(record, ownUrls).create() : null;
         return new RecoveryPlan(disk, walLimits(), () -> store.open(disk, !forceNow), forced);
     }
 
@@ -317,8 +304,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
         long clusterId = storage.identity().clusterId();
         if (clusterId != record.clusterId()) {
             List<String> urls =
-                    new ForcedCluster(record, MemberUrl.texts(config.advertisePeerUrls()))
-                            .peerUrls(record.latestMembers(storage));
+                    new ForcedCluster(record, ownUrls).peerUrls(record.latestMembers(storage));
             KnownMember alone = new KnownMember(record.memberId(), config.name(), urls);
             return record.withClusterId(clusterId).withMode(Mode.FORCED, List.of(alone));
         }

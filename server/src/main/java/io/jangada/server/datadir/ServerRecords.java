@@ -31,17 +31,6 @@ public final class ServerRecords {
 
     private ServerRecords() {}
 
-    /** The storage's identity knows a server's cluster by its initial members. */
-    static ClusterRecord of(
-            long clusterId,
-            ServerId self,
-            String initial,
-            Mode mode,
-            String restoreDigest,
-            List<KnownMember> members) {
-        return new ClusterRecord(initial, clusterId, self, initial, mode, restoreDigest, members);
-    }
-
     /** For an initial member of the cluster that the flags describe. */
     public static ClusterRecord ofInitialMember(ServerConfig config) {
         return ofInitialMember(config.cluster(), config.name(), "");
@@ -56,13 +45,13 @@ public final class ServerRecords {
         InitialCluster cluster = initial.withRestoreDigest(restoreDigest);
         List<KnownMember> knownMembers = new ArrayList<>();
         cluster.peerUrls()
-                .forEach((name, urls) ->
-                        knownMembers.add(
-                                new KnownMember(
-                                        new ServerId(cluster.memberId(name)),
-                                        name,
-                                        MemberUrl.texts(urls))));
-        return of(
+                .forEach((name, urls) -> {
+                    ServerId id = new ServerId(cluster.memberId(name));
+                    knownMembers.add(new KnownMember(id, name, MemberUrl.texts(urls)));
+                });
+        // The storage's identity knows a server's cluster by its initial members.
+        return new ClusterRecord(
+                cluster.toString(),
                 cluster.clusterId(),
                 new ServerId(cluster.memberId(ownName)),
                 cluster.toString(),
@@ -124,7 +113,8 @@ public final class ServerRecords {
                         new KnownMember(parseId(parts[0]), parts[2], List.of(parts[1].split(","))));
             }
             String modeLine = lines.get(3);
-            return of(
+            return new ClusterRecord(
+                    lines.get(4),
                     Long.parseUnsignedLong(lines.get(1), 16),
                     parseId(lines.get(2)),
                     lines.get(4),

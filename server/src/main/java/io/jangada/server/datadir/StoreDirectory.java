@@ -82,7 +82,6 @@ public final class StoreDirectory implements AutoCloseable {
      */
     public StoreDirectory(
             ServerConfig config, MemoryBudget budget, @Nullable EngineException corruption) {
-
         this.config = config;
         this.corruption = corruption;
         this.path = config.dataDir().resolve(ServerDirectory.STORE);
@@ -173,9 +172,7 @@ public final class StoreDirectory implements AutoCloseable {
                     path, database.records().get(StoreOwner.RECORD), Recovery.readIdentity(member));
             return position;
         } catch (IOException unreadable) {
-            throw new Refusal(
-                    new StartupException(
-                            "data directory " + config.dataDir() + " cannot be used", unreadable));
+            throw new Refusal(new ServerDirectory(config.dataDir()).unusable(unreadable));
         } catch (StartupException refused) {
             throw new Refusal(refused);
         }

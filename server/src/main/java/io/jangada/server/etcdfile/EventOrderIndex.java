@@ -58,21 +58,18 @@ final class EventOrderIndex implements AutoCloseable {
         /** Returns null after the last order. */
         @Nullable EventOrder next() {
             while (event != null) {
-                EventOrder order = readRevision(event.getLong(0));
+                long revision = event.getLong(0);
+                // At the compact revision, the positions of discarded versions are missing.
+                EventOrder.Builder positions = new EventOrder.Builder();
+                for (; event != null && event.getLong(0) == revision; advance()) {
+                    positions.add(event.getLong(POSITION_OFFSET));
+                }
+                EventOrder order = positions.build(revision);
                 if (order != null) {
                     return order;
                 }
             }
             return null;
-        }
-
-        private @Nullable EventOrder readRevision(long revision) {
-            // At the compact revision, the positions of discarded versions are missing.
-            EventOrder.Builder order = new EventOrder.Builder();
-            for (; event != null && event.getLong(0) == revision; advance()) {
-                order.add(event.getLong(POSITION_OFFSET));
-            }
-            return order.build(revision);
         }
     }
 }

@@ -2,12 +2,10 @@ package io.jangada.server.etcdfile;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -191,16 +189,17 @@ final class ExternalSorter implements Iterable<byte[]>, AutoCloseable {
         }
     }
 
+    /** Reads one run, without moving the file's own position. */
     private static final class RunReader {
-        private final DataInputStream input;
+        private final FileChannel source;
+        private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).flip();
+        private long offset;
         private long recordsLeft;
         private byte[] current = {};
 
         RunReader(FileChannel source, Run run) {
-            this.input =
-                    new DataInputStream(
-                            new BufferedInputStream(
-                                    new PositionalInput(source, run.offset), BUFFER_BYTES));
+            this.source = source;
+            this.offset = run.offset;
             this.recordsLeft = run.records;
         }
 
@@ -208,34 +207,24 @@ final class ExternalSorter implements Iterable<byte[]>, AutoCloseable {
             if (recordsLeft-- == 0) {
                 return false;
             }
-            current = new byte[input.readInt()];
-            input.readFully(current);
+            current = read(ByteBuffer.wrap(read(Integer.BYTES)).getInt());
             return true;
         }
-    }
 
-    /** Reads from an offset on, without moving the file's own position. */
-    private static final class PositionalInput extends InputStream {
-        private final FileChannel source;
-        private long offset;
-
-        PositionalInput(FileChannel source, long offset) {
-            this.source = source;
-            this.offset = offset;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
-        }
-
-        @Override
-        public int read(byte[] to, int at, int length) throws IOException {
-            int count =
-                    source.read(ByteBuffer.wrap(to, at, Math.min(length, BUFFER_BYTES)), offset);
-            offset += Math.max(0, count);
-            return count;
+        private byte[] read(int length) throws IOException {
+            byte[] bytes = new byte[length];
+            for (int at = 0; at < length; ) {
+                if (!buffer.hasRemaining()) {
+                    if (source.read(buffer.clear(), offset) < 0) {
+                        throw new EOFException();
+                    }
+                    offset += buffer.flip().remaining();
+                }
+                int count = Math.min(length - at, buffer.remaining());
+                buffer.get(bytes, at, count);
+                at += count;
+            }
+            return bytes;
         }
     }
 }

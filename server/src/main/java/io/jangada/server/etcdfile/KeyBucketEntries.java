@@ -24,13 +24,7 @@ import java.util.Objects;
  * revision in the order of their events. No watch can start before the compact revision, so key
  * order serves there.
  */
-final class KeyBucketEntries implements Iterable<Entry> {
-    private final Image snapshot;
-
-    KeyBucketEntries(Image snapshot) {
-        this.snapshot = snapshot;
-    }
-
+record KeyBucketEntries(Image snapshot) implements Iterable<Entry> {
     @Override
     public Iterator<Entry> iterator() {
         return new EntryIterator();

@@ -1,10 +1,15 @@
 package io.jangada.server.legacy;
 
 import io.jangada.kv.Store;
+import io.jangada.server.backup.BackupStream;
 import io.jangada.server.etcd.state.BackupPolicy;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.SnapshotRetention;
+import io.jangada.server.log.ExceptionMessages;
 
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -15,12 +20,8 @@ import java.util.function.Supplier;
  * @param store supplies the current store, which is replaced when the member restores a snapshot
  * @param bytesMax in the units of the quota
  */
-public record BackupMemoryLimit(Supplier<Store> store, long bytesMax) implements BackupPolicy {
-    /** Half of the heap. The quota is at most 40% of it. */
-    static BackupMemoryLimit ofHeap(Supplier<Store> store) {
-        return new BackupMemoryLimit(store, Runtime.getRuntime().maxMemory() / 2);
-    }
-
+public record BackupMemoryLimit(Supplier<Store> store, long bytesMax, BackupSpool spool)
+        implements BackupPolicy {
     @Override
     public BooleanSupplier track() {
         SnapshotRetention retention = new SnapshotRetention(store);
@@ -42,8 +43,21 @@ public record BackupMemoryLimit(Supplier<Store> store, long bytesMax) implements
         return "it kept too much compacted history in memory";
     }
 
+    /** Spools the backup, which releases the snapshot early, unless the disk has no room. */
     @Override
-    public boolean spools() {
-        return true;
+    public @Nullable BackupStream open(Supplier<BackupStream> fromSnapshot, Transfer transfer) {
+        try {
+            var spooled = spool.write(fromSnapshot.get(), transfer::abortIfAbandoned);
+            if (spooled != null) {
+                transfer.holdInstead(spooled, spooled::close);
+            }
+            return spooled;
+        } catch (IOException failed) {
+            if (transfer.abortIfAbandoned()) {
+                return null;
+            }
+            transfer.warn("sends a backup from memory", ExceptionMessages.describe(failed));
+            return fromSnapshot.get();
+        }
     }
 }

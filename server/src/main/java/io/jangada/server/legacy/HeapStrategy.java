@@ -4,7 +4,6 @@ import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Store;
 import io.jangada.server.etcd.state.BackupPolicy;
-import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcd.state.ResultMemory;
 import io.jangada.server.etcd.state.ResultSizeLimits;
 import io.jangada.server.etcd.state.StoreStrategy;
@@ -14,6 +13,7 @@ import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.streaming.MessageLayout;
 
+import java.nio.file.Path;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -32,7 +32,7 @@ public final class HeapStrategy implements StoreStrategy {
      * @param largestHeapBytes supplies the heap that the process has or can restart with
      */
     public HeapStrategy(long heapBytes, LongSupplier largestHeapBytes) {
-        this.referencedBytesMax = ClusterQuota.capForHeap(heapBytes);
+        this.referencedBytesMax = LegacyHeap.quotaFor(heapBytes);
         this.largestHeapBytes = largestHeapBytes;
     }
 
@@ -88,11 +88,13 @@ public final class HeapStrategy implements StoreStrategy {
 
     @Override
     public long quotaBytesMax() {
-        return ClusterQuota.capForHeap(largestHeapBytes.getAsLong());
+        return LegacyHeap.quotaFor(largestHeapBytes.getAsLong());
     }
 
     @Override
-    public BackupPolicy backupPolicy(Supplier<Store> stores, LongSupplier freeDiskBytes) {
-        return BackupMemoryLimit.ofHeap(stores);
+    public BackupPolicy backupPolicy(Supplier<Store> stores, Path dataDir, Path storeDir) {
+        // The quota is at most 40% of the heap.
+        long bytesMax = Runtime.getRuntime().maxMemory() / 2;
+        return new BackupMemoryLimit(stores, bytesMax, new BackupSpool(dataDir));
     }
 }

@@ -3,9 +3,13 @@ package io.jangada.server.legacy;
 import com.sun.management.HotSpotDiagnosticMXBean;
 
 import io.jangada.kv.Store;
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.Node;
 import io.jangada.server.memory.HeapSizing;
 import io.jangada.server.memory.MemoryBudget;
+import io.jangada.server.memory.MemoryBudget.HeapSource;
 
+import java.lang.System.Logger.Level;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -14,6 +18,8 @@ import java.util.function.Supplier;
 
 /** The larger heap of a store in memory: its size, when it is needed, and how it is given back. */
 public final class LegacyHeap {
+    private static final System.Logger LOG = System.getLogger(LegacyHeap.class.getName());
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long SHRINK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int BACKOFF_DOUBLINGS_MAX = 5;
 
@@ -22,7 +28,41 @@ public final class LegacyHeap {
 
     private static final long MIB = 1 << 20;
 
-    private LegacyHeap() {}
+    /** A store in memory shares the heap with everything else. */
+    private static final double QUOTA_SHARE = 0.4;
+
+    /** The process whose heap this is. */
+    public interface Jvm {
+        MemoryBudget budget();
+
+        /** Whether a restart could give the member another heap now. */
+        boolean canResize();
+
+        /** Restarts the process. Returns only if that fails. */
+        void resize(long heapBytes);
+    }
+
+    private final Jvm jvm;
+    private final long budgetBytes;
+
+    /** Set while the process has the budget's heap, and may turn out to need the larger one. */
+    private volatile boolean growable;
+
+    public LegacyHeap(Jvm jvm, long budgetBytes, boolean growable) {
+        this.budgetBytes = budgetBytes;
+        this.jvm = jvm;
+        this.growable = growable;
+    }
+
+    /** Returns the largest quota for a store on a heap of {@code heapBytes}. */
+    static long quotaFor(long heapBytes) {
+        return (long) (heapBytes * QUOTA_SHARE);
+    }
+
+    public static String adviceForQuota(long quotaBytes) {
+        return "at cluster version 1 the store is in memory, and that quota needs JANGADA_JAVA_OPTS=-Xmx%dm"
+                .formatted(Math.ceilDiv(quotaBytes, quotaFor(MIB)));
+    }
 
     /** Returns the heap for a store in memory on this host, which is at least the budget's. */
     public static long bytes(long budgetBytes) {
@@ -37,14 +77,73 @@ public final class LegacyHeap {
         return Math.max(heapMib * MIB, MemoryBudget.heapShare(budgetBytes));
     }
 
-    /** Whether {@code store} is in memory, and too large to stay on a heap of this size. */
-    public static boolean isNeededBy(Store store, long heapBytes) {
-        return !store.isOnDisk() && store.bytes() > STORE_SHARE_MAX * heapBytes;
+    /** Returns the largest heap that a store in memory has, or will be given, in this process. */
+    public long largestBytes() {
+        MemoryBudget budget = jvm.budget();
+        return budget.heapSource() == HeapSource.BUDGET
+                ? bytes(budget.totalBytes())
+                : budget.heapBytes();
+    }
+
+    /**
+     * From now on, enlarges the heap if the version is held, or shrinks it after the conversion.
+     */
+    public void supervise(Supplier<Store> store, Supplier<Node<?>> node, BooleanSupplier closed) {
+        Thread.Builder thread = Thread.ofPlatform().daemon().name("jangada-heap");
+        if (jvm.budget().heapSource() == HeapSource.IN_MEMORY_STORE) {
+            thread.start(() -> shrinkAfterConversion(store, closed));
+        } else if (growable) {
+            thread.start(() -> {
+                while (growable && !closed.getAsBoolean() && !store.get().isOnDisk()) {
+                    growIfVersionIsHeld(node.get());
+                    LockSupport.parkNanos(POLL_NANOS);
+                }
+            });
+        }
+    }
+
+    private void growIfVersionIsHeld(Node<?> node) {
+        if (node.clusterVersion() == ClusterVersion.INITIAL
+                && node.memberVersions().values().stream()
+                        .anyMatch(support -> support.allowed() == ClusterVersion.INITIAL)) {
+            grow("another member keeps the cluster version at 1");
+        }
+    }
+
+    /**
+     * The apply thread calls this. It applies the log while the rest of the member is still
+     * starting, and could fill the heap before any other thread has looked.
+     */
+    public void onBatchApplied(Store store) {
+        if (growable
+                && !store.isOnDisk()
+                && store.bytes() > STORE_SHARE_MAX * jvm.budget().heapBytes()) {
+            grow("the store has grown to " + store.bytes() + " bytes and is not on disk yet");
+        }
+    }
+
+    public void beforeRestore() {
+        grow("it has received a snapshot of cluster version 1");
+    }
+
+    /** Restarts the JVM with the heap for a store in memory. Returns if it has that, or cannot. */
+    private synchronized void grow(String reason) {
+        if (!growable || !jvm.canResize()) {
+            return;
+        }
+        growable = false;
+        long larger = largestBytes();
+        if (larger > HeapSizing.derivedHeapBytes()) {
+            LOG.log(
+                    Level.INFO,
+                    "restarting with a heap of %d MiB for a store in memory, because %s"
+                            .formatted(larger >> 20, reason));
+            jvm.resize(larger);
+        }
     }
 
     /** G1 returns memory only at the end of a marking cycle, and grows again under load. */
-    public static void shrinkAfterConversion(
-            long budgetBytes, Supplier<Store> store, BooleanSupplier closed) {
+    private void shrinkAfterConversion(Supplier<Store> store, BooleanSupplier closed) {
         long share = MemoryBudget.heapShare(budgetBytes);
         while (!store.get().isOnDisk() && !closed.getAsBoolean()) {
             LockSupport.parkNanos(SHRINK_INTERVAL_NANOS);

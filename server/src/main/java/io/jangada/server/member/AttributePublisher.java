@@ -1,7 +1,6 @@
 package io.jangada.server.member;
 
 import io.jangada.kv.Result;
-import io.jangada.node.Clock;
 import io.jangada.node.NodeListener;
 import io.jangada.node.Outcome;
 import io.jangada.node.Part;
@@ -47,19 +46,13 @@ final class AttributePublisher implements NodeListener {
     private CompletableFuture<Boolean> publication = CompletableFuture.completedFuture(true);
     private String loggedDifference = "";
 
-    AttributePublisher(
-            ServerConfig config,
-            Replica replica,
-            MemberAttributes attributes,
-            ClusterQuota quota,
-            Clock clock,
-            Runnable wake) {
+    AttributePublisher(ServerConfig config, MemberState state, Replica replica, Runnable wake) {
         this.config = config;
         this.replica = replica;
-        this.attributes = attributes;
-        this.quota = quota;
+        this.attributes = state.attributes;
+        this.quota = state.quota;
         this.clientUrls = MemberUrl.texts(config.advertiseClientUrls());
-        this.timer = new CoalescingTimer(clock, CHECK_DELAY, wake, this::check);
+        this.timer = new CoalescingTimer(state.clock, CHECK_DELAY, wake, this::check);
     }
 
     /** Publishes the attributes unless they are current. Completes with whether they are. */

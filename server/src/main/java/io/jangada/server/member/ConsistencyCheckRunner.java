@@ -5,20 +5,15 @@ import io.jangada.database.consistency.CheckResult;
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.database.consistency.StoreTrust;
 import io.jangada.kv.engine.EngineException;
-import io.jangada.node.Clock;
 import io.jangada.node.Part;
 import io.jangada.node.Stop;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
-import io.jangada.raft.ServerId;
-import io.jangada.server.datadir.CorruptAlarmFile;
-import io.jangada.server.datadir.StoreDirectory;
 import io.jangada.server.etcd.state.Replica;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Runs a member's {@link ConsistencyChecker} as a part that blocks, and acts on its verdicts. */
@@ -28,11 +23,8 @@ final class ConsistencyCheckRunner implements CheckHost, Part, AutoCloseable {
     private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(10);
 
     private final ConsistencyChecker checker;
-    private final Clock clock;
+    private final MemberState state;
     private final Replica replica;
-    private final StoreDirectory store;
-    private final CorruptAlarmFile alarmFile;
-    private final Function<ServerId, String> names;
     private final Stop stop;
     private final Runnable onTrustChanged;
 
@@ -43,24 +35,13 @@ final class ConsistencyCheckRunner implements CheckHost, Part, AutoCloseable {
     /**
      * @param stop receives the corruption of a store that is to be rebuilt
      */
-    ConsistencyCheckRunner(
-            ConsistencyChecker checker,
-            Clock clock,
-            Replica replica,
-            StoreDirectory store,
-            CorruptAlarmFile alarmFile,
-            Function<ServerId, String> names,
-            Stop stop,
-            Runnable onTrustChanged) {
-        this.checker = checker;
-        this.clock = clock;
+    ConsistencyCheckRunner(MemberState state, Replica replica, Stop stop, Runnable onTrustChanged) {
+        this.checker = state.checker;
+        this.state = state;
         this.replica = replica;
-        this.store = store;
-        this.alarmFile = alarmFile;
-        this.names = names;
         this.stop = stop;
         this.onTrustChanged = onTrustChanged;
-        this.nextTransferNanos = clock.now();
+        this.nextTransferNanos = state.clock.now();
     }
 
     @Override
@@ -70,7 +51,7 @@ final class ConsistencyCheckRunner implements CheckHost, Part, AutoCloseable {
         }
         try {
             StoreTrust before = checker.trust();
-            idleNanos = checker.turn(this, clock.now());
+            idleNanos = checker.turn(this, state.clock.now());
             if (checker.trust() != before) {
                 onTrustChanged.run();
             }
@@ -93,7 +74,7 @@ final class ConsistencyCheckRunner implements CheckHost, Part, AutoCloseable {
      * A leader with the alarm neither renews nor expires leases, so a trusted voter should lead.
      */
     private void transferLeadershipIfCorrupt() {
-        long now = clock.now();
+        long now = state.clock.now();
         if (!replica.isCorrupt() || !replica.isLeader() || now - nextTransferNanos < 0) {
             return;
         }
@@ -141,7 +122,7 @@ final class ConsistencyCheckRunner implements CheckHost, Part, AutoCloseable {
 
     @Override
     public void saveAlarm(long checkIndex) {
-        alarmFile.write(checkIndex);
+        state.alarmFile.write(checkIndex);
         if (checkIndex == 0) {
             LOG.log(Level.INFO, "cleared the CORRUPT alarm; this member serves clients again");
         }
@@ -149,7 +130,7 @@ final class ConsistencyCheckRunner implements CheckHost, Part, AutoCloseable {
 
     @Override
     public boolean tryRebuild(CheckResult result) {
-        if (!store.canBeRebuiltFromPeers()) {
+        if (!state.store.canBeRebuiltFromPeers()) {
             return false;
         }
         EngineException difference =
@@ -157,7 +138,7 @@ final class ConsistencyCheckRunner implements CheckHost, Part, AutoCloseable {
                         "it differs from the stores of a majority of the voters at index "
                                 + result.index(),
                         null);
-        stop.fatal(store.describe(difference), difference);
+        stop.fatal(state.store.describe(difference), difference);
         return true;
     }
 
@@ -191,7 +172,9 @@ final class ConsistencyCheckRunner implements CheckHost, Part, AutoCloseable {
                 .map(each ->
                         "%s %s: %s"
                                 .formatted(
-                                        names.apply(each.getKey()), each.getKey(), each.getValue())
+                                        state.attributes.name(each.getKey()),
+                                        each.getKey(),
+                                        each.getValue())
                                 .strip())
                 .collect(Collectors.joining("; "));
     }

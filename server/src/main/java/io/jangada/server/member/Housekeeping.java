@@ -8,7 +8,6 @@ import io.jangada.node.Part;
 import io.jangada.node.Stop;
 import io.jangada.server.admission.AdmissionController;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.datadir.CorruptAlarmFile;
 import io.jangada.server.datadir.StoreScrubber;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.http.EventLoops;
@@ -39,40 +38,22 @@ final class Housekeeping implements AutoCloseable {
             ServerConfig config,
             MemberState state,
             Replica replica,
-            Node<?> node,
             Stop stop,
             Runnable onTrustChanged) {
         this.config = config;
         this.state = state;
         this.replica = replica;
-        this.node = node;
-        Clock clock = state.clock();
+        this.node = replica.node();
+        Clock clock = state.clock;
         Scheduler.Slot leaseSlot = scheduler.newSlot("lease expiry check");
         leases = new LeaseTimer(replica, clock, new SecureRandom()::nextLong, leaseSlot::wake);
-        publisher =
-                new AttributePublisher(
-                        config,
-                        replica,
-                        state.attributes(),
-                        state.quota(),
-                        clock,
-                        publisherSlot::wake);
-        scrubber = new StoreScrubber(state.store(), config.scrubInterval(), clock);
-        checks =
-                new ConsistencyCheckRunner(
-                        state.checker(),
-                        clock,
-                        replica,
-                        state.store(),
-                        new CorruptAlarmFile(config.dataDir()),
-                        state.attributes()::name,
-                        stop,
-                        onTrustChanged);
-        state.applied()
-                .connect(() -> {
-                    leases.onApplied();
-                    publisher.onApplied();
-                });
+        publisher = new AttributePublisher(config, state, replica, publisherSlot::wake);
+        scrubber = new StoreScrubber(state.store, config.scrubInterval(), clock);
+        checks = new ConsistencyCheckRunner(state, replica, stop, onTrustChanged);
+        state.applied.connect(() -> {
+            leases.onApplied();
+            publisher.onApplied();
+        });
         node.addListener(leases);
         node.addListener(publisher);
         leases.onApplied(); // The node is running already.
@@ -82,15 +63,15 @@ final class Housekeeping implements AutoCloseable {
     /** Starts the parts that run once the member accepts connections. */
     void onListening(ReadinessMonitor readiness, AdmissionController admission) {
         Scheduler.Slot checkSlot = scheduler.newBlockingSlot("the consistency check");
-        state.checkerWork().connect(checkSlot::wake);
+        state.checkerWork.connect(checkSlot::wake);
         checkSlot.start(checks);
         scheduler.newSlot("the readiness check").start(readiness);
-        admission.monitor(EventLoops.connections(), scheduler, state.clock());
+        admission.monitor(EventLoops.connections(), scheduler, state.clock);
         AutoCompaction.Policy retention = config.compaction();
         if (retention != null) {
             scheduler
                     .newSlot("auto-compaction")
-                    .start(new AutoCompaction(replica, state.clock(), retention));
+                    .start(new AutoCompaction(replica, state.clock, retention));
         }
     }
 
@@ -100,8 +81,7 @@ final class Housekeeping implements AutoCloseable {
             return;
         }
         publisherSlot.start(publisher.start());
-        Part versionLog =
-                new ClusterVersionLog(node, state.attributes(), config.maxClusterVersion());
+        Part versionLog = new ClusterVersionLog(node, state.attributes, config.maxClusterVersion());
         versionLog.turn(); // The version precedes "ready" in the log.
         scheduler.newSlot("logging the cluster version").start(versionLog);
         if (!config.scrubInterval().isZero()) {

@@ -1,6 +1,5 @@
 package io.jangada.server.member;
 
-import io.jangada.kv.Store;
 import io.jangada.node.ClusterVersion;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.ServerDirectory;
@@ -17,8 +16,6 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -26,10 +23,8 @@ import java.util.function.BooleanSupplier;
  * and the larger heap of release 0.4.0 for a store in memory. A JVM cannot change its maximum heap,
  * so the process is replaced if it has the wrong one.
  */
-public final class MemberHeap {
+public final class MemberHeap implements LegacyHeap.Jvm {
     private static final System.Logger LOG = System.getLogger(MemberHeap.class.getName());
-
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final ServerConfig config;
     private final long budgetBytes;
@@ -38,8 +33,7 @@ public final class MemberHeap {
 
     private volatile MemoryBudget budget;
 
-    /** Set while the process has the budget's heap, and may turn out to need the larger one. */
-    private volatile boolean growable;
+    private LegacyHeap legacy;
 
     /** A heap that stays as it is. */
     MemberHeap(ServerConfig config, MemoryBudget budget) {
@@ -47,6 +41,7 @@ public final class MemberHeap {
         this.config = config;
         this.budgetBytes =
                 MemoryBudget.totalBytes(config.memoryBudgetBytes(), HeapSizing.limitBytes());
+        this.legacy = new LegacyHeap(this, budgetBytes, false);
     }
 
     /**
@@ -60,7 +55,8 @@ public final class MemberHeap {
         heap.deriveBudget(
                 HeapSizing.derivedHeapBytes() == 0 ? HeapSource.OPTIONS : heap.fit(canRestart));
         heap.warnings.addAll(heap.budget.warnings());
-        heap.growable = heap.budget.heapSource() == HeapSource.BUDGET;
+        boolean growable = heap.budget.heapSource() == HeapSource.BUDGET;
+        heap.legacy = new LegacyHeap(heap, heap.budgetBytes, growable);
         return heap;
     }
 
@@ -80,7 +76,7 @@ public final class MemberHeap {
 
     /**
      * A new member is expected to reach cluster version 2 with little data. One whose engine was
-     * set aside is expected to download another, unless {@link #grow} has started this JVM.
+     * set aside is expected to download another, unless {@link #resize} has started this JVM.
      */
     private boolean startsInMemory() {
         Path data = config.dataDir();
@@ -117,6 +113,7 @@ public final class MemberHeap {
                 .formatted(heapBytes >> 20, obstacle);
     }
 
+    @Override
     public MemoryBudget budget() {
         return budget;
     }
@@ -126,71 +123,29 @@ public final class MemberHeap {
         return List.copyOf(warnings);
     }
 
-    /** Returns the largest heap that a store in memory has, or will be given, in this process. */
-    long inMemoryStoreHeapBytes() {
-
-        return budget.heapSource() == HeapSource.BUDGET
-                ? LegacyHeap.bytes(budget.totalBytes())
-                : budget.heapBytes();
+    LegacyHeap legacy() {
+        return legacy;
     }
 
-    /**
-     * From now on, enlarges the heap if the version is held, and shrinks it after the conversion.
-     */
+    /** From now on, the heap follows the store of the running member. */
     public void supervise(MemberSupervisor supervisor) {
         isStopping = supervisor::isClosed;
-        Thread.Builder thread = Thread.ofPlatform().daemon().name("jangada-heap");
-        if (budget.heapSource() == HeapSource.IN_MEMORY_STORE) {
-            thread.start(() ->
-                    LegacyHeap.shrinkAfterConversion(
-                            budgetBytes, () -> store(supervisor), supervisor::isClosed));
-        } else if (growable) {
-            thread.start(() -> growIfVersionIsHeld(supervisor));
-        }
+        legacy.supervise(
+                () -> supervisor.member().replica().store(),
+                () -> supervisor.member().replica().node(),
+                isStopping);
     }
 
-    private static Store store(MemberSupervisor supervisor) {
-        return supervisor.member().replica().store();
+    /** With a store on disk, the next JVM would choose the budget's heap again. */
+    @Override
+    public boolean canResize() {
+        return !isStopping.getAsBoolean() && !StoreDirectory.isOnDisk(config.dataDir());
     }
 
-    private void growIfVersionIsHeld(MemberSupervisor supervisor) {
-        while (growable && !supervisor.isClosed() && !store(supervisor).isOnDisk()) {
-            MemberServer member = supervisor.member();
-            if (member.replica().clusterVersion() == ClusterVersion.INITIAL
-                    && member.isVersionHeld()) {
-                grow("another member keeps the cluster version at 1");
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-    }
-
-    /**
-     * The apply thread calls this after each batch. It applies the log while the rest of the member
-     * is still starting, and could fill the heap before any other thread has looked.
-     */
-    void growIfStoreIsLarge(Store store) {
-        if (growable && LegacyHeap.isNeededBy(store, budget.heapBytes())) {
-            grow("the store has grown to " + store.bytes() + " bytes and is not on disk yet");
-        }
-    }
-
-    /** Restarts the JVM with the heap for a store in memory. Returns if it has that, or cannot. */
-    synchronized void grow(String reason) {
-
-        // With a store on disk, the next JVM would choose the budget's heap again.
-        if (!growable || isStopping.getAsBoolean() || StoreDirectory.isOnDisk(config.dataDir())) {
-            return;
-        }
-        growable = false;
-        long larger = inMemoryStoreHeapBytes();
-        if (larger > HeapSizing.derivedHeapBytes()) {
-            LOG.log(
-                    Level.INFO,
-                    "restarting with a heap of %d MiB for a store in memory, because %s"
-                            .formatted(larger >> 20, reason));
-            Logging.flush();
-            LOG.log(Level.WARNING, describeFailure(larger, restart(larger)));
-            deriveBudget(HeapSource.OPTIONS);
-        }
+    @Override
+    public void resize(long heapBytes) {
+        Logging.flush();
+        LOG.log(Level.WARNING, describeFailure(heapBytes, restart(heapBytes)));
+        deriveBudget(HeapSource.OPTIONS);
     }
 }

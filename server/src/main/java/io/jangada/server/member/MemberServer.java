@@ -3,12 +3,10 @@ package io.jangada.server.member;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.kv.Result;
-import io.jangada.node.ClusterVersion;
 import io.jangada.node.Config;
 import io.jangada.node.Node;
 import io.jangada.node.NodeMetrics;
 import io.jangada.node.Stop;
-import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.ServerId;
@@ -19,19 +17,15 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.RemovalMarker;
 import io.jangada.server.datadir.ServerBootstrap;
 import io.jangada.server.datadir.StoreDirectory;
-import io.jangada.server.etcd.cluster.MemberChangeExecutor;
-import io.jangada.server.etcd.cluster.MemberChangeValidator;
 import io.jangada.server.etcd.state.MemberAttributes;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
-import io.jangada.server.etcd.state.ServerStateMachine;
 import io.jangada.server.http.FileDescriptorBudget;
 import io.jangada.server.http.ServerTlsConfigurer;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.monitor.HeartbeatMonitor;
-import io.jangada.server.monitor.PeerMetrics;
 import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.server.peer.PeerEndpoints;
 import io.jangada.transport.Address;
@@ -48,7 +42,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -85,7 +78,7 @@ public final class MemberServer implements AutoCloseable {
 
         Config nodeConfig = nodeConfig(config, budget, host, attributes);
         MemberState state =
-                MemberState.create(
+                new MemberState(
                         config,
                         store,
                         heap,
@@ -95,34 +88,31 @@ public final class MemberServer implements AutoCloseable {
                         host.environment().clock());
         HeartbeatMonitor timed = new HeartbeatMonitor(transport, nodeConfig.core().heartbeat());
         Stop removalMarker = new RemovalMarker(config.dataDir(), host.record(), stop);
-        StartSummary.log(config, budget, host.storage(), state.quota().ownBytes());
-        node = node(config, nodeConfig, host, state.machine(), timed, removalMarker, attributes);
+        StartSummary.log(config, budget, host.storage(), state.quota.ownBytes());
+        VersionSupport versions =
+                VersionSupport.of(ReportedVersions.JANGADA, config.maxClusterVersion());
+        try {
+            node =
+                    host.start(
+                            nodeConfig,
+                            state.machine,
+                            timed,
+                            removalMarker,
+                            attributes::name,
+                            versions);
+        } catch (UncheckedIOException unbound) {
+            throw new StartupException(
+                    "cannot listen for peers on " + MemberUrl.join(config.listenPeerUrls()),
+                    unbound);
+        }
         node.setScrubPolicy(
                 new ScrubPolicy(config.scrubInterval(), ScrubPolicy.DEFAULT.bytesPerSecond()));
         MemberView memberView =
                 new MemberView(node::members, attributes, host.record().addresses());
         peerEndpoints.readMembersFrom(memberView);
-        BiPredicate<ServerId, Long> connected = connectedSince(transport);
-        replica = state.attach(config, node, memberView, connected);
-        MemberChangeValidator rules =
-                new MemberChangeValidator(
-                        memberView,
-                        replica.self(),
-                        config.strictReconfigCheck(),
-                        config.learnersMax(),
-                        connected);
-        MemberChangeExecutor reconfiguring =
-                new MemberChangeExecutor(
-                        replica, rules, host.environment(), nodeConfig.requestTimeout());
-        MemberServices.RaftSide raft =
-                new MemberServices.RaftSide(
-                        node,
-                        Duration.ofNanos(nodeConfig.requestTimeout()),
-                        transport,
-                        new PeerMetrics(replica.self(), transport, timed),
-                        reconfiguring,
-                        host.bootGuard());
-        services = new MemberServices(config, state, replica, raft, stop);
+        replica = state.attach(config, node, memberView, host::isConnectedSince);
+        Duration timeout = Duration.ofNanos(nodeConfig.requestTimeout());
+        services = new MemberServices(config, host, state, replica, timeout, timed, stop);
     }
 
     /**
@@ -176,17 +166,6 @@ public final class MemberServer implements AutoCloseable {
         return host.connect(listen, initialCluster, limits, () -> new NettyPeerSockets(endpoints));
     }
 
-    /**
-     * Returns a test for whether a peer has been connected ever since a {@link System#nanoTime}
-     * value.
-     */
-    private static BiPredicate<ServerId, Long> connectedSince(GrpcTransport transport) {
-        return (member, since) ->
-                transport.traffic().stream()
-                        .filter(traffic -> traffic.peer().equals(member))
-                        .anyMatch(traffic -> traffic.isConnectedSince(since));
-    }
-
     private static Config nodeConfig(
             ServerConfig config, MemoryBudget budget, Host<?> host, MemberAttributes attributes) {
         ClusterRecord bootstrap = host.record();
@@ -196,31 +175,6 @@ public final class MemberServer implements AutoCloseable {
                 .withSnapshots(config.snapshots())
                 .withCommandBytesMax(Math.max(config.requestBytesMax(), NODE_COMMAND_BYTES_MIN))
                 .withPriority(attributes::priority);
-    }
-
-    private static Node<Result> node(
-            ServerConfig config,
-            Config nodeConfig,
-            Host<?> host,
-            ServerStateMachine machine,
-            Transport transport,
-            Stop stop,
-            MemberAttributes attributes)
-            throws StartupException {
-
-        try {
-            return host.start(
-                    nodeConfig,
-                    machine,
-                    transport,
-                    stop,
-                    attributes::name,
-                    VersionSupport.of(ReportedVersions.JANGADA, config.maxClusterVersion()));
-        } catch (UncheckedIOException unbound) {
-            throw new StartupException(
-                    "cannot listen for peers on " + MemberUrl.join(config.listenPeerUrls()),
-                    unbound);
-        }
     }
 
     /**
@@ -238,7 +192,6 @@ public final class MemberServer implements AutoCloseable {
 
     /** Whether the configuration has a voter besides this member. */
     boolean hasOtherVoters() {
-
         ServerId self = node.status().self();
         return node.members().voters().stream().anyMatch(voter -> !voter.equals(self));
     }
@@ -260,12 +213,6 @@ public final class MemberServer implements AutoCloseable {
 
     Replica replica() {
         return replica;
-    }
-
-    /** Whether a member's release or flag keeps the cluster version from rising above 1. */
-    boolean isVersionHeld() {
-        return node.memberVersions().values().stream()
-                .anyMatch(support -> support.allowed() == ClusterVersion.INITIAL);
     }
 
     /** The bound addresses of the client URLs, in the order in which they were bound. */

@@ -1,8 +1,8 @@
 package io.jangada.server.member;
 
 import io.grpc.BindableService;
+import io.jangada.embedded.internal.host.Host;
 import io.jangada.kv.Limits;
-import io.jangada.kv.Result;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Guard;
 import io.jangada.node.LatencyListener;
@@ -10,7 +10,6 @@ import io.jangada.node.Node;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
 import io.jangada.node.Stop;
-import io.jangada.node.boot.BootGuard;
 import io.jangada.server.admission.AdmissionController;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
@@ -21,6 +20,7 @@ import io.jangada.server.etcd.Services;
 import io.jangada.server.etcd.auth.AuthService;
 import io.jangada.server.etcd.cluster.ClusterService;
 import io.jangada.server.etcd.cluster.MemberChangeExecutor;
+import io.jangada.server.etcd.cluster.MemberChangeValidator;
 import io.jangada.server.etcd.cluster.ReadmissionService;
 import io.jangada.server.etcd.kv.KvService;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher;
@@ -44,6 +44,7 @@ import io.jangada.server.memory.StateMemory;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.monitor.CertificateMetrics;
 import io.jangada.server.monitor.HealthEndpoints;
+import io.jangada.server.monitor.HeartbeatMonitor;
 import io.jangada.server.monitor.MemberMetrics;
 import io.jangada.server.monitor.MemoryMetrics;
 import io.jangada.server.monitor.PeerMetrics;
@@ -76,38 +77,35 @@ final class MemberServices implements AutoCloseable {
     private volatile boolean ready;
     private volatile boolean stopping;
 
-    /** What the services need of the member's Raft side. */
-    record RaftSide(
-            Node<Result> node,
-            Duration requestTimeout,
-            GrpcTransport transport,
-            PeerMetrics peerMetrics,
-            MemberChangeExecutor memberChanges,
-            BootGuard bootGuard) {}
-
     /** Starts the services, which accept client connections on return. */
     MemberServices(
-            ServerConfig config, MemberState state, Replica replica, RaftSide raft, Stop stop)
+            ServerConfig config,
+            Host<?> host,
+            MemberState state,
+            Replica replica,
+            Duration timeout,
+            HeartbeatMonitor heartbeats,
+            Stop stop)
             throws StartupException {
         this.state = state;
         this.replica = replica;
-        GrpcTransport transport = raft.transport();
-        housekeeping =
-                new Housekeeping(config, state, replica, raft.node(), stop, this::followReadiness);
+        GrpcTransport transport = host.transport();
+        housekeeping = new Housekeeping(config, state, replica, stop, this::followReadiness);
         leaseRenewals =
                 new LeaseRenewalBatcher(
                         replica,
                         housekeeping.leases(),
-                        state.clock(),
+                        state.clock,
                         transport::ask,
-                        raft.requestTimeout(),
+                        timeout,
                         Duration.ofMillis(config.electionMillis()));
-        PeerReports peerReports = new PeerReports(replica, transport::ask, state.clock()::now);
+        PeerReports peerReports = new PeerReports(replica, transport::ask, state.clock::now);
         transport.setRequestHandler(peerReports.answerBefore(leaseRenewals::handlePeerRequest));
-        services = services(config, raft);
-        DurationHistogram walWriteLatency = measureWalWrites(raft.node());
+        services = services(config, host, timeout);
+        DurationHistogram walWriteLatency = measureWalWrites(replica.node());
         AdmissionController admission = new AdmissionController(replica::isBusy);
-        MemberMetrics metrics = metrics(config, admission, walWriteLatency, raft.peerMetrics());
+        PeerMetrics peers = new PeerMetrics(replica.self(), transport, heartbeats);
+        MemberMetrics metrics = metrics(config, admission, walWriteLatency, peers);
         try {
             frontend =
                     ClientFrontend.start(
@@ -117,10 +115,10 @@ final class MemberServices implements AutoCloseable {
                             new HealthEndpoints(replica, metrics).routes(),
                             new ClusterStateReader.Sources(
                                     peerReports,
-                                    state.timeline(),
+                                    state.timeline,
                                     walWriteLatency,
-                                    state.attributes()::name,
-                                    state.store().database()::auth));
+                                    state.attributes::name,
+                                    state.store.database()::auth));
         } catch (StartupException refused) {
             stopBackgroundWork();
             throw refused;
@@ -131,21 +129,29 @@ final class MemberServices implements AutoCloseable {
                 admission);
     }
 
-    private Services services(ServerConfig config, RaftSide raft) {
-        MemoryAccount memory = state.memory();
-        ServerStateMachine machine = state.machine();
+    private Services services(ServerConfig config, Host<?> host, Duration timeout) {
+        MemoryAccount memory = state.memory;
+        ServerStateMachine machine = state.machine;
         machine.writeBudgets().setFreeBytes(() -> memory.freeBytes(MemoryKind.RESPONSES));
-        Supplier<AuthStore> auth = state.store().database()::auth;
+        Supplier<AuthStore> auth = state.store.database()::auth;
         RequestExecutor executor =
                 new RequestExecutor(
                         replica,
                         new Limits(config.quotaBytes(), config.txnOpsMax()),
                         new Guard(auth),
-                        state.heap().budget(),
+                        state.heap.budget(),
                         memory,
                         chargeState(memory, machine, replica));
         LockClaims claims = new LockClaims(replica);
-        ClusterService cluster = new ClusterService(executor, raft.memberChanges());
+        MemberChangeValidator rules =
+                new MemberChangeValidator(
+                        replica.memberView(),
+                        replica.self(),
+                        config.strictReconfigCheck(),
+                        config.learnersMax(),
+                        host::isConnectedSince);
+        var changes = new MemberChangeExecutor(replica, rules, host.environment(), timeout);
+        ClusterService cluster = new ClusterService(executor, changes);
         ServiceLimits limits =
                 new ServiceLimits(config.receiveBytesMax(), config.watchProgressInterval());
         BackupSettings backups =
@@ -158,15 +164,15 @@ final class MemberServices implements AutoCloseable {
                         new KvService(executor, machine.compactionProgress()),
                         new MaintenanceService(executor, backups).withBackupFormats(),
                         cluster,
-                        new ReadmissionService(executor, cluster, raft.bootGuard()),
-                        new WatchService(executor, state.watches(), limits),
+                        new ReadmissionService(executor, cluster, host.bootGuard()),
+                        new WatchService(executor, state.watches, limits),
                         new LeaseService(executor, leaseRenewals),
-                        new EtcdLockService(executor, state.watches(), claims),
-                        new ElectionService(executor, state.watches(), claims),
-                        new AuthService(executor, auth, state.tokens(), config.bcryptCost()),
+                        new EtcdLockService(executor, state.watches, claims),
+                        new ElectionService(executor, state.watches, claims),
+                        new AuthService(executor, auth, state.tokens, config.bcryptCost()),
                         new SessionService(executor),
                         health);
-        return new Services(config, executor, auth, state.tokens(), all);
+        return new Services(config, executor, auth, state.tokens, all);
     }
 
     private MemberMetrics metrics(
@@ -180,13 +186,13 @@ final class MemberServices implements AutoCloseable {
                 walWriteLatency,
                 List.of(
                         replica.counters()::write,
-                        state.watches()::write,
+                        state.watches::write,
                         peers::write,
-                        new StoreMetrics(state.store().database(), housekeeping.scrubber())::write,
+                        new StoreMetrics(state.store.database(), housekeeping.scrubber())::write,
                         new CertificateMetrics(config.security())::write,
                         new MemoryMetrics(
-                                        state.heap().budget(),
-                                        state.memory(),
+                                        state.heap.budget(),
+                                        state.memory,
                                         () ->
                                                 replica.nodeMetrics().bufferedBytes()
                                                         + peers.queuedBytes())
@@ -226,7 +232,7 @@ final class MemberServices implements AutoCloseable {
                     && housekeeping.publishAttributes()
                     && replica.readiness().admitsCalls()) {
                 housekeeping.onCaughtUp();
-                state.tokens().markCaughtUp();
+                state.tokens.markCaughtUp();
                 ready = true;
                 updateHealth();
                 LOG.log(Level.INFO, "ready to serve client requests");
@@ -276,7 +282,7 @@ final class MemberServices implements AutoCloseable {
     }
 
     private void stopBackgroundWork() {
-        state.watches().close();
+        state.watches.close();
         leaseRenewals.close();
         housekeeping.close();
     }

@@ -32,24 +32,25 @@ import java.time.InstantSource;
 import java.util.function.BiPredicate;
 
 /** The state machine of a member and everything that it feeds. It exists before the node starts. */
-record MemberState(
-        StoreDirectory store,
-        StoreSelector active,
-        MemberHeap heap,
-        MemoryAccount memory,
-        MemberAttributes attributes,
-        ServerStateMachine machine,
-        WatchDispatcher watches,
-        AuthTokens tokens,
-        ServerCounters counters,
-        ClusterQuota quota,
-        StoreEventLog events,
-        ClusterEventHistory timeline,
-        ConsistencyChecker checker,
-        Signal checkerWork,
-        Signal applied,
-        Clock clock,
-        long clusterId) {
+final class MemberState {
+    final StoreDirectory store;
+    private final StoreSelector active;
+    final MemberHeap heap;
+    final MemoryAccount memory;
+    final MemberAttributes attributes;
+    final ServerStateMachine machine;
+    final WatchDispatcher watches;
+    final AuthTokens tokens;
+    private final ServerCounters counters = new ServerCounters();
+    final ClusterQuota quota;
+    private final StoreEventLog events;
+    final ClusterEventHistory timeline;
+    final ConsistencyChecker checker;
+    final Signal checkerWork = new Signal();
+    final Signal applied = new Signal();
+    final Clock clock;
+    private final long clusterId;
+    final CorruptAlarmFile alarmFile;
 
     /** An event of the state machine, whose listener can exist only once the node runs. */
     static final class Signal {
@@ -64,7 +65,7 @@ record MemberState(
         }
     }
 
-    static MemberState create(
+    MemberState(
             ServerConfig config,
             StoreDirectory store,
             MemberHeap heap,
@@ -72,18 +73,21 @@ record MemberState(
             MemberAttributes attributes,
             Opening.Recovered storage,
             Clock clock) {
+        this.store = store;
+        this.heap = heap;
+        this.memory = memory;
+        this.attributes = attributes;
+        this.clock = clock;
+        this.clusterId = storage.identity().clusterId();
         ServerId self = storage.identity().memberId();
         DurableDatabase database = store.database();
-        StoreSelector active = new StoreSelector(database::store, heap::inMemoryStoreHeapBytes);
-        WatchDispatcher watches =
-                new WatchDispatcher(database::store, () -> database.auth().revision(), memory);
-        AuthTokens tokens =
-                new AuthTokens(database::auth, config.signedTokens(), config.tokenTtl());
-        ServerCounters counters = new ServerCounters();
+        active = new StoreSelector(database::store, heap.legacy()::largestBytes);
+        watches = new WatchDispatcher(database::store, () -> database.auth().revision(), memory);
+        tokens = new AuthTokens(database::auth, config.signedTokens(), config.tokenTtl());
         Manifest snapshot = storage.snapshot();
         counters.snapshotLoad().expect(snapshot == null ? 0 : snapshot.bytes());
-        ClusterQuota quota = new ClusterQuota(self, config.quotaBytes(), attributes, active);
-        StoreEventLog events =
+        quota = new ClusterQuota(self, config.quotaBytes(), attributes, active);
+        events =
                 new StoreEventLog(
                         database::store,
                         attributes,
@@ -91,13 +95,11 @@ record MemberState(
                         quota::effectiveBytes,
                         storage.log().last(),
                         storage.hardState().currentTerm());
-        CorruptAlarmFile alarmFile = new CorruptAlarmFile(config.dataDir());
-        ConsistencyChecker checker =
+        alarmFile = new CorruptAlarmFile(config.dataDir());
+        checker =
                 new ConsistencyChecker(
                         self, config.consistencyChecks(), alarmFile.read(), clock.now());
-        Signal checkerWork = new Signal();
-        Signal applied = new Signal();
-        ServerStateMachine machine =
+        machine =
                 new ServerStateMachine(
                         database,
                         active,
@@ -109,35 +111,15 @@ record MemberState(
                         checkerWork::fire,
                         () -> {
                             // This also makes the selector let go of a replaced store.
-                            heap.growIfStoreIsLarge(active.get().store());
+                            heap.legacy().onBatchApplied(active.get().store());
                             watches.onBatchApplied();
                             applied.fire();
                         },
                         events);
-        machine.beforeRestoreIntoMemory(
-                () -> heap.grow("it has received a snapshot of cluster version 1"));
-        ClusterEventHistory timeline = new ClusterEventHistory(self, InstantSource.system());
+        machine.beforeRestoreIntoMemory(heap.legacy()::beforeRestore);
+        timeline = new ClusterEventHistory(self, InstantSource.system());
         machine.setSnapshotListener(timeline);
         machine.readWatchPinFrom(watches::pinnedRevision);
-
-        return new MemberState(
-                store,
-                active,
-                heap,
-                memory,
-                attributes,
-                machine,
-                watches,
-                tokens,
-                counters,
-                quota,
-                events,
-                timeline,
-                checker,
-                checkerWork,
-                applied,
-                clock,
-                storage.identity().clusterId());
     }
 
     /** Connects the state to the node that applies commands to it. */

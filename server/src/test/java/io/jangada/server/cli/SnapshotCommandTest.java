@@ -24,9 +24,9 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.datadir.RestoredDirectoryCheck;
-import io.jangada.server.datadir.ServerBootstrap;
 import io.jangada.server.datadir.ServerRecords;
 import io.jangada.server.datadir.ServerRestore;
+import io.jangada.server.datadir.TestHosts;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
@@ -415,14 +415,14 @@ final class SnapshotCommandTest {
         ClusterRecord bootstrap = restored(config("one"), 0);
         for (ServerConfig flags :
                 List.of(config("one"), config("one", "--initial-cluster-token=t"))) {
-            Host<?> data = ServerBootstrap.open(flags);
+            Host<?> data = TestHosts.open(flags);
             data.storage().journal().close();
             assertThat(data.record()).isEqualTo(bootstrap);
             assertThat(data.storage().snapshot()).isNotNull();
         }
         ServerConfig other =
                 config("one", "--name=b", "--initial-advertise-peer-urls=http://127.0.0.1:2");
-        assertThatThrownBy(() -> ServerBootstrap.open(other))
+        assertThatThrownBy(() -> TestHosts.open(other))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining("belongs to member " + bootstrap.memberId() + ", not ");
     }
@@ -469,7 +469,7 @@ final class SnapshotCommandTest {
     }
 
     private static List<String> warnings(ServerConfig config) throws Exception {
-        Host<?> data = ServerBootstrap.open(config);
+        Host<?> data = TestHosts.open(config);
         data.storage().journal().close();
         return RestoredDirectoryCheck.warnings(data.record(), config, data.storage());
     }
@@ -560,7 +560,7 @@ final class SnapshotCommandTest {
                 .hasMessageStartingWith(
                         "the restore into data directory %s did not finish; delete it and restore again: "
                                 .formatted(config.dataDir()));
-        assertThatThrownBy(() -> ServerBootstrap.open(config))
+        assertThatThrownBy(() -> TestHosts.open(config))
                 .isInstanceOf(StartupException.class)
                 .hasMessage(
                         "data directory %s: a restore into it was not finished; delete it and"

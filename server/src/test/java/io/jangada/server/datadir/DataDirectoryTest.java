@@ -42,7 +42,7 @@ final class DataDirectoryTest {
     }
 
     private static Host<?> open(ServerConfig config) throws StartupException, IOException {
-        Host<?> data = ServerBootstrap.open(config);
+        Host<?> data = TestHosts.open(config);
         data.storage().journal().close();
         return data;
     }
@@ -135,7 +135,8 @@ final class DataDirectoryTest {
     @Test
     void joinedMemberStartsWithEmptyConfigurationAndKeepsItsPeers() throws Exception {
         ClusterRecord joined =
-                ServerRecords.of(
+                new ClusterRecord(
+                        "a=http://127.0.0.1:1",
                         7,
                         new ServerId(-3),
                         "a=http://127.0.0.1:1",

@@ -38,7 +38,7 @@ final class ForceNewClusterTest {
     }
 
     private Host<?> open(String... flags) throws Exception {
-        Host<?> data = ServerBootstrap.open(config(flags));
+        Host<?> data = TestHosts.open(config(flags));
         data.storage().journal().close();
         return data;
     }

@@ -166,7 +166,7 @@ final class ForeignDataCheckTest {
 
     @Test
     void memberWithItsOwnDataStartsBesideEtcdFiles() throws Exception {
-        ServerBootstrap.open(config(data())).close();
+        TestHosts.open(config(data())).close();
         Path wal = folder.resolve("elsewhere");
         createEtcdFile(wal.resolve(WAL));
         assertThat(config(data(), "--wal-dir=" + wal).warnings())
@@ -177,7 +177,7 @@ final class ForeignDataCheckTest {
             Files.setLastModifiedTime(data().resolve(older), FileTime.fromMillis(0));
         }
         assertThat(config(data()).warnings()).anyMatch(line -> line.contains("(member/snap)"));
-        ServerBootstrap.open(config(data())).close();
+        TestHosts.open(config(data())).close();
         assertThat(CommandResult.run("verify", data().toString()).out()).endsWith("  sound\n");
     }
 
@@ -202,7 +202,7 @@ final class ForeignDataCheckTest {
 
     @Test
     void pointsFromMemberSubdirectoryToDataDirectory() throws Exception {
-        ServerBootstrap.open(config(data())).close();
+        TestHosts.open(config(data())).close();
         Path member = data().resolve("member");
         String advice = "give the data directory itself, " + data();
 
@@ -212,7 +212,7 @@ final class ForeignDataCheckTest {
 
     @Test
     void serverDirectoryWithoutClusterFileIsStillVerified() throws Exception {
-        ServerBootstrap.open(config(data())).close();
+        TestHosts.open(config(data())).close();
         Files.delete(data().resolve("cluster"));
         assertThat(CommandResult.run("verify", data().toString()).out()).endsWith("  sound\n");
 

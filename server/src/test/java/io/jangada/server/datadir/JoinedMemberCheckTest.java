@@ -99,7 +99,7 @@ final class JoinedMemberCheckTest {
         List<ClusterRecord.KnownMember> known =
                 List.of(new ClusterRecord.KnownMember(A, "", urls(A)));
         ClusterRecord record =
-                ServerRecords.of(CLUSTER, JOINER, "a", ClusterRecord.Mode.JOINED, "", known);
+                new ClusterRecord("a", CLUSTER, JOINER, "a", ClusterRecord.Mode.JOINED, "", known);
         return new SeedClient(HostEnvironment.system(NettyPeerSockets::new), "", null)
                 .confirmsRemoval(record, Duration.ofSeconds(2));
     }

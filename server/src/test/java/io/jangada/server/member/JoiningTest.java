@@ -45,7 +45,7 @@ import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
-import io.jangada.server.datadir.ServerBootstrap;
+import io.jangada.server.datadir.TestHosts;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
@@ -337,19 +337,19 @@ final class JoiningTest {
                                             "--initial-cluster=default=" + peer + ",second=" + own,
                                             "--initial-cluster-state=existing"),
                                     Map.of()));
-            ServerBootstrap.open(config).close();
-            ServerBootstrap.open(config).close();
+            TestHosts.open(config).close();
+            TestHosts.open(config).close();
             cluster.memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
             ServerConfig again = config;
             for (int i = 0; i < 2; i++) {
-                assertThatThrownBy(() -> ServerBootstrap.open(again))
+                assertThatThrownBy(() -> TestHosts.open(again))
                         .isInstanceOf(StartupException.class)
                         .hasMessage(
                                 "member %s was removed from the cluster before it had any data; delete %s and add the member again"
                                         .formatted(Long.toHexString(id), folder.resolve("b")));
             }
         }
-        ServerBootstrap.open(config).close();
+        TestHosts.open(config).close();
     }
 
     @Test

@@ -14,13 +14,13 @@ import io.jangada.node.storage.Opening;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
-import io.jangada.transport.FormerMemberLookup;
 import io.jangada.transport.GrpcTransport;
 import io.jangada.transport.IncarnationFile;
 import io.jangada.transport.PeerSockets;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.socket.TransportHost;
 
 import org.jspecify.annotations.Nullable;
 
@@ -160,10 +160,11 @@ public final class Host<E extends Exception> implements Closeable {
                         initialCluster,
                         tls,
                         limits);
+        TransportHost host =
+                new TransportHost(
+                        sockets, environment.clock(), environment.timer()::scheduleOn, token);
         transport =
-                new GrpcTransport(
-                        settings, Objects.requireNonNull(incarnations), bootGuard, sockets);
-        FormerMemberLookup.serve(transport, token);
+                new GrpcTransport(settings, Objects.requireNonNull(incarnations), bootGuard, host);
         // Seeds report only committed configurations, so the entry that added a listed member is.
         if (record().addresses().urls().containsKey(self)) {
             boolean isFounder = record().mode() == ClusterRecord.Mode.BEGUN;
@@ -227,6 +228,12 @@ public final class Host<E extends Exception> implements Closeable {
 
     public GrpcTransport transport() {
         return Objects.requireNonNull(transport);
+    }
+
+    /** Whether {@code peer} has been connected ever since a time on the environment's clock. */
+    public boolean isConnectedSince(ServerId peer, long nanos) {
+        return transport().traffic().stream()
+                .anyMatch(each -> each.peer().equals(peer) && each.isConnectedSince(nanos));
     }
 
     /** Returns the number of members, learners included, in the recovered {@link #storage}. */

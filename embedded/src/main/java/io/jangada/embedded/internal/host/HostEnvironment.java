@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -28,6 +30,28 @@ public record HostEnvironment(PartScheduler clock, Timer timer, Supplier<PeerSoc
      */
     public interface Timer {
         Future<?> schedule(Runnable task, long delay, TimeUnit unit);
+
+        /** Runs the task on an event loop. It can be cancelled until the loop begins it. */
+        default Future<?> scheduleOn(
+                ScheduledExecutorService loop, Runnable task, long delay, TimeUnit unit) {
+            FutureTask<Boolean> once = new FutureTask<>(task, true);
+            var unused = schedule(() -> loop.execute(once), delay, unit);
+            return once;
+        }
+    }
+
+    /** An event loop has the system's clock too, so its tasks need no second thread. */
+    private record SystemTimer(ScheduledExecutorService own) implements Timer {
+        @Override
+        public Future<?> schedule(Runnable task, long delay, TimeUnit unit) {
+            return own.schedule(task, delay, unit);
+        }
+
+        @Override
+        public Future<?> scheduleOn(
+                ScheduledExecutorService loop, Runnable task, long delay, TimeUnit unit) {
+            return loop.schedule(task, delay, unit);
+        }
     }
 
     /**
@@ -45,7 +69,7 @@ public record HostEnvironment(PartScheduler clock, Timer timer, Supplier<PeerSoc
         timer.setRemoveOnCancelPolicy(true);
         timer.setKeepAliveTime(1, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);
-        return new HostEnvironment(System::nanoTime, timer::schedule, sockets);
+        return new HostEnvironment(System::nanoTime, new SystemTimer(timer), sockets);
     }
 
     /** Runs {@code task} on the timer after the delay, unless {@code request} completes first. */

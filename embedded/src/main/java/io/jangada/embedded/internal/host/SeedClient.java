@@ -2,9 +2,9 @@ package io.jangada.embedded.internal.host;
 
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
-import io.jangada.transport.FormerMemberLookup;
 import io.jangada.transport.Joining;
 import io.jangada.transport.PeerTls;
+import io.jangada.transport.internal.socket.SeedCalls;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ import java.util.SortedMap;
 import java.util.function.Predicate;
 
 /** Asks running members for their cluster's identity and configuration. All methods block. */
-public final class SeedClient {
+public record SeedClient(HostEnvironment environment, String token, @Nullable PeerTls tls) {
     /**
      * How long to retry while some member does not respond; it may be the only one that is current.
      */
@@ -33,16 +33,6 @@ public final class SeedClient {
     private static final Duration FULL_RESPONSE_WAIT = Duration.ofSeconds(1);
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
-
-    private final HostEnvironment environment;
-    private final String token;
-    private final @Nullable PeerTls tls;
-
-    public SeedClient(HostEnvironment environment, String token, @Nullable PeerTls tls) {
-        this.environment = environment;
-        this.token = token;
-        this.tls = tls;
-    }
 
     /** The outcome of a discovery. Peers are named by their URLs. */
     public sealed interface Result {}
@@ -78,8 +68,7 @@ public final class SeedClient {
         SortedMap<ServerId, List<Address>> others = founding.addresses().sockets();
         others.remove(founding.memberId());
         List<Address> founders = others.values().stream().flatMap(List::stream).toList();
-        return FormerMemberLookup.find(founders, token, ownUrls, tls, environment.sockets())
-                .orElse(null);
+        return SeedCalls.findFormerCluster(founders, token, ownUrls, tls, environment.sockets());
     }
 
     /** Whether a majority of the record's cluster confirms a configuration without its member. */

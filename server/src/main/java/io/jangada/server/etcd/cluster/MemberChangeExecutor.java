@@ -1,9 +1,9 @@
 package io.jangada.server.etcd.cluster;
 
 import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.embedded.internal.membership.MembershipChanger;
-import io.jangada.embedded.internal.membership.MembershipChanger.Attempt;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
@@ -13,134 +13,121 @@ import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.transport.Addresses;
 
-import org.jspecify.annotations.Nullable;
-
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Runs the library's {@link MembershipChanger} with etcd's rules and errors. */
-public final class MemberChangeExecutor {
-    private static final long RETRY_MILLIS = 50;
+/**
+ * Runs the library's {@link MembershipChanger} with etcd's rules and errors.
+ *
+ * @param timeout how long a change is retried
+ */
+public record MemberChangeExecutor(
+        Replica replica,
+        MemberChangeValidator validator,
+        HostEnvironment environment,
+        Duration timeout)
+        implements RetryLoop.Policy {
+    /** The end of an attempt. Only one that has made a proposal is repeated. */
+    private static final class Failure extends RuntimeException {
+        private static final long serialVersionUID = 1;
 
-    private final Replica replica;
-    private final MemberChangeValidator validator;
-    private final HostEnvironment environment;
-    private final long timeoutNanos;
+        final EtcdError error;
+        final boolean repeat;
 
-    /**
-     * @param timeoutNanos how long a change is retried
-     */
-    public MemberChangeExecutor(
-            Replica replica,
-            MemberChangeValidator validator,
-            HostEnvironment environment,
-            long timeoutNanos) {
-        this.replica = replica;
-        this.validator = validator;
-        this.environment = environment;
-        this.timeoutNanos = timeoutNanos;
+        Failure(EtcdError error, boolean repeat) {
+            super(null, null, false, false);
+            this.error = error;
+            this.repeat = repeat;
+        }
     }
 
     /** Starts a change. {@code onChanged} receives the resulting configuration. */
     void execute(
             MembershipChange change, Consumer<Members> onChanged, Consumer<EtcdError> onError) {
-        new Execution(change, onChanged, onError).attempt();
+        CompletableFuture<Members> result = new Execution(change).run(timeout, this);
+        var _ =
+                result.whenComplete((members, thrown) -> {
+                    if (thrown == null) {
+                        onChanged.accept(members);
+                    } else {
+                        onError.accept(errorOf(thrown));
+                    }
+                });
     }
 
-    private final class Execution implements MembershipChanger.Rules<EtcdError> {
-        private final long deadlineNanos = environment.clock().now() + timeoutNanos;
-        private final MembershipChange change;
-        private final Consumer<Members> onChanged;
-        private final Consumer<EtcdError> onError;
-        private final MembershipChanger<EtcdError> changer;
+    private static EtcdError errorOf(Throwable thrown) {
+        return thrown instanceof Failure failure ? failure.error : EtcdError.TIMED_OUT;
+    }
 
-        Execution(
-                MembershipChange change, Consumer<Members> onChanged, Consumer<EtcdError> onError) {
-            this.change = change;
-            this.onChanged = onChanged;
-            this.onError = onError;
-            this.changer = new MembershipChanger<>(change, this);
-        }
+    @Override
+    public Throwable noResponse(Duration waited) {
+        return new Failure(EtcdError.TIMED_OUT, false);
+    }
 
-        void attempt() {
-            CompletableFuture<?> _ = changer.attempt(() -> {}).thenAccept(this::onAttemptEnded);
+    @Override
+    public boolean isTransient(Throwable thrown) {
+        return thrown instanceof Failure failure && failure.repeat;
+    }
+
+    @Override
+    public boolean mayHaveTakenEffect(Throwable thrown) {
+        return isTransient(thrown);
+    }
+
+    /** A client would repeat the change on another member after {@code BEHIND}. */
+    @Override
+    public Throwable asUnknown(Throwable thrown) {
+        return errorOf(thrown) == EtcdError.BEHIND ? noResponse(timeout) : thrown;
+    }
+
+    private final class Execution extends MembershipChanger {
+        Execution(MembershipChange change) {
+            super(replica.node(), change, /* acceptsRepeat= */ false);
         }
 
         @Override
-        public CompletableFuture<ReadOutcome> read() {
-            CompletableFuture<ReadOutcome> outcome = new CompletableFuture<>();
-            replica.read(outcome::complete);
-            return outcome;
+        protected CompletableFuture<?> readBarrier() {
+            CompletableFuture<ReadOutcome> read = new CompletableFuture<>();
+            replica.read(read::complete);
+            return read.thenAccept(outcome -> {
+                if (outcome instanceof ReadOutcome.Refused(Reason why)) {
+                    throw new Failure(EtcdError.of(why), false);
+                }
+            });
         }
 
         @Override
-        public Members members() {
-            return replica.memberView().members();
-        }
-
-        @Override
-        public Addresses addresses(Members members) {
+        protected Addresses addresses(Members members) {
             return replica.memberView().addresses(members);
         }
 
         @Override
-        public boolean acceptsRepeat() {
-            return false;
+        protected void validate(Members current) {
+            EtcdError violation = validator.validate(change, current);
+            if (violation != null) {
+                throw new Failure(violation, false);
+            }
         }
 
         @Override
-        public @Nullable EtcdError validate(Members current) {
-            return validator.validate(change, current);
+        protected CompletableFuture<Members> resultOf(
+                CompletableFuture<ChangeOutcome> proposal, Members next) {
+            return proposal.thenApply(outcome ->
+                    switch (outcome) {
+                        case ChangeOutcome.Changed() -> next;
+                        case ChangeOutcome.Unknown(Reason why) ->
+                                throw new Failure(EtcdError.of(why), true);
+                        case ChangeOutcome.Refused(Refusal why) -> throw failureOf(why);
+                    });
         }
 
-        @Override
-        public CompletableFuture<ChangeOutcome> propose(Members current, Members next) {
-            return replica.changeMembers(current, next);
-        }
-
-        private void onAttemptEnded(Attempt<EtcdError> attempt) {
-            switch (attempt) {
-                case Attempt.Changed(Members next) -> onChanged.accept(next);
-                case Attempt.InEffect(Members current) -> onChanged.accept(current);
-                case Attempt.Invalid(EtcdError violation) -> onError.accept(violation);
-                // An earlier attempt may have taken effect, so the client must not repeat it.
-                case Attempt.Unread(Reason why, boolean proposed) ->
-                        onError.accept(
-                                proposed && why == Reason.BEHIND
-                                        ? EtcdError.TIMED_OUT
-                                        : EtcdError.of(why));
-                case Attempt.Refused(Refusal why) -> onRejected(why);
-                case Attempt.Unknown(Reason why) -> retry(EtcdError.of(why));
-            }
-        }
-
-        private void onRejected(Refusal reason) {
-            switch (reason) {
-                case NOT_CAUGHT_UP -> onError.accept(EtcdError.LEARNER_NOT_READY);
-                case BAD_CONFIGURATION -> onError.accept(EtcdError.TOO_MANY_MEMBERS);
-                case CHANGE_UNDER_WAY,
-                        CONFIGURATION_CHANGED,
-                        TRANSFERRING,
-                        NO_LEADER,
-                        LEADER_CHANGED,
-                        NOT_LEADER,
-                        BAD_TRANSFEREE,
-                        BUSY ->
-                        retry(EtcdError.TIMED_OUT);
-            }
-        }
-
-        /** Retries after a pause, or fails with {@code error} if the deadline has passed. */
-        private void retry(EtcdError error) {
-            if (environment.clock().now() - deadlineNanos >= 0) {
-                onError.accept(error);
-                return;
-            }
-            var _ =
-                    environment
-                            .timer()
-                            .schedule(this::attempt, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        private static Failure failureOf(Refusal why) {
+            return switch (why) {
+                case NOT_CAUGHT_UP -> new Failure(EtcdError.LEARNER_NOT_READY, false);
+                case BAD_CONFIGURATION -> new Failure(EtcdError.TOO_MANY_MEMBERS, false);
+                default -> new Failure(EtcdError.TIMED_OUT, true);
+            };
         }
     }
 }

@@ -13,35 +13,22 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 
-/** Validates membership changes with etcd's rules and error messages. */
-public final class MemberChangeValidator {
+/**
+ * Validates membership changes with etcd's rules and error messages.
+ *
+ * @param strict whether to reject changes that could cost the cluster its quorum
+ * @param learnersMax the most learners
+ * @param connected whether a member has been connected to this one continuously since a given
+ *     {@link System#nanoTime}
+ */
+public record MemberChangeValidator(
+        MemberView memberView,
+        ServerId self,
+        boolean strict,
+        int learnersMax,
+        BiPredicate<ServerId, Long> connected) {
     /** How long a member must have been connected to count as healthy, as in etcd. */
     private static final long HEALTHY_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    private final MemberView memberView;
-    private final ServerId self;
-    private final boolean strict;
-    private final int learnersMax;
-    private final BiPredicate<ServerId, Long> connected;
-
-    /**
-     * @param strict whether to reject changes that could cost the cluster its quorum
-     * @param learnersMax the most learners
-     * @param connected whether a member has been connected to this one continuously since a given
-     *     {@link System#nanoTime}
-     */
-    public MemberChangeValidator(
-            MemberView memberView,
-            ServerId self,
-            boolean strict,
-            int learnersMax,
-            BiPredicate<ServerId, Long> connected) {
-        this.memberView = memberView;
-        this.self = self;
-        this.strict = strict;
-        this.learnersMax = learnersMax;
-        this.connected = connected;
-    }
 
     /**
      * Returns the error for {@code change} in the configuration {@code current}, or null if the

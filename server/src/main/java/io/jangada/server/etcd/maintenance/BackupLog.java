@@ -35,12 +35,12 @@ record BackupLog(Supplier<String> member, LongSupplier term) {
         LOG.log(Level.INFO, line(event) + ": " + bytes + " bytes in format " + backup.format);
     }
 
-    void notSpooled(String reason) {
-        LOG.log(Level.WARNING, line("sends a backup from memory") + ": " + reason);
+    void warn(String event, String reason) {
+        LOG.log(Level.WARNING, line(event) + ": " + reason);
     }
 
     void aborted(String reason) {
-        LOG.log(Level.WARNING, line("aborted a backup") + ": " + reason);
+        warn("aborted a backup", reason);
     }
 
     private String line(String event) {

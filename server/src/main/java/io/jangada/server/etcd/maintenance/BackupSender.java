@@ -10,8 +10,6 @@ import io.jangada.kv.engine.EngineException;
 import io.jangada.node.ImageOutcome;
 import io.jangada.raft.Bytes;
 import io.jangada.server.backup.BackupFormat;
-import io.jangada.server.backup.BackupSpool;
-import io.jangada.server.backup.BackupSpool.SpooledBackup;
 import io.jangada.server.backup.BackupStream;
 import io.jangada.server.etcd.maintenance.BackupEncoder.EncodedBackup;
 import io.jangada.server.etcd.rpc.CallContext;
@@ -27,7 +25,6 @@ import io.jangada.server.memory.Reservation;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
@@ -40,9 +37,7 @@ import java.util.function.Supplier;
 
 /**
  * Streams backups to clients. Each backup reads a snapshot taken at its start, while writes
- * continue. A store in the storage engine is sent from that snapshot, as fast as the client reads.
- * A store on the heap is first spooled to disk, which releases the snapshot, unless the disk has no
- * room.
+ * continue. It is sent as fast as the client reads, within the store's {@link BackupPolicy}.
  */
 final class BackupSender {
     /** How often a backup that waits for its client checks the memory or disk that it holds. */
@@ -53,7 +48,6 @@ final class BackupSender {
 
     private final Consumer<Consumer<ImageOutcome>> snapshots;
     private final BackupEncoder encoder;
-    private final BackupSpool spool;
     private final BackupLimits limits;
     private final BackupLog log;
 
@@ -63,7 +57,7 @@ final class BackupSender {
     /**
      * Limits on backups.
      *
-     * @param backupsMax the most concurrent backups, and thus spool files
+     * @param backupsMax the most concurrent backups
      * @param stallCheckInterval the interval at which a client's progress is checked
      * @param chunksPerIntervalMin the fewest chunks that a client must read per interval
      */
@@ -84,12 +78,10 @@ final class BackupSender {
     BackupSender(
             Consumer<Consumer<ImageOutcome>> snapshots,
             BackupEncoder encoder,
-            BackupSpool spool,
             BackupLimits limits,
             BackupLog log) {
         this.snapshots = snapshots;
         this.encoder = encoder;
-        this.spool = spool;
         this.limits = limits;
         this.log = log;
     }
@@ -115,7 +107,7 @@ final class BackupSender {
      * already running, makes it run once more. The atomic counter thus ensures that one thread at a
      * time works on it and that no wake-up is lost.
      */
-    private final class BackupTransfer {
+    private final class BackupTransfer implements BackupPolicy.Transfer {
         private final CallContext call;
         private final Reservation records;
         private final BackupFormat choice;
@@ -127,8 +119,8 @@ final class BackupSender {
         /** The answer to the request for a snapshot, until the backup has started from it. */
         private volatile @Nullable ImageOutcome outcome;
 
-        /** The snapshot while it is open. This and {@link #overLimit} hold on to the store. */
-        private @Nullable ServerSnapshot snapshot;
+        /** Frees what the backup holds. This and {@link #overLimit} hold on to the store. */
+        private Runnable release = () -> {};
 
         private BackupPolicy policy = limits.policy.get();
         private BooleanSupplier overLimit = () -> false;
@@ -211,10 +203,7 @@ final class BackupSender {
                     start(arrived);
                 }
                 BackupStream source = stream;
-                if (source instanceof SpooledBackup spooled && spooled.isSpaceNeeded()) {
-                    abort(EtcdError.SNAPSHOT_DISK_FULL.exception(), "the disk is almost full");
-                }
-                while (source != null && !ended && !abortIfAbandoned() && out.isReady()) {
+                while (source != null && !abortIfAbandoned() && out.isReady()) {
                     sendChunk(source);
                 }
             } catch (CancellationException _) {
@@ -226,7 +215,7 @@ final class BackupSender {
                         StoreReaders.statusOf(unreadable).asRuntimeException(),
                         ExceptionMessages.describe(unreadable));
             } catch (RuntimeException fault) {
-                // A bug or an unreadable spool must not leave the client waiting forever.
+                // A bug or an unreadable file must not leave the client waiting forever.
                 System.getLogger(BackupSender.class.getName())
                         .log(System.Logger.Level.ERROR, "sending a backup failed", fault);
                 String cause = ExceptionMessages.describe(fault);
@@ -242,7 +231,7 @@ final class BackupSender {
             switch (arrived) {
                 case ImageOutcome.Refused(var reason) -> throw EtcdError.of(reason).exception();
                 case ImageOutcome.Taken(var index, ServerSnapshot taken) -> {
-                    snapshot = taken;
+                    release = taken::close;
                     if (!abortIfAbandoned()) {
                         EncodedBackup backup =
                                 encoder.encode(
@@ -250,7 +239,7 @@ final class BackupSender {
                         summary =
                                 new BackupLog.Summary(
                                         backup.format(), index, taken.store().revision());
-                        stream = policy.spools() ? spoolIfPossible(backup) : backup.streams().get();
+                        stream = policy.open(backup.streams(), this);
                     }
                 }
                 case ImageOutcome.Taken _, ImageOutcome.None _ ->
@@ -259,19 +248,18 @@ final class BackupSender {
             }
         }
 
-        /** Returns the stream to send, or null if the backup was aborted meanwhile. */
-        private @Nullable BackupStream spoolIfPossible(EncodedBackup backup) {
-            try {
-                SpooledBackup spooled = spool.write(backup.streams().get(), this::abortIfAbandoned);
-                releaseSnapshot();
-                return spooled;
-            } catch (IOException failed) {
-                if (ended) {
-                    return null;
-                }
-                log.notSpooled(ExceptionMessages.describe(failed));
-                return backup.streams().get();
-            }
+        @Override
+        public void holdInstead(BackupPolicy limit, Runnable releaseNext) {
+            Runnable previous = release;
+            release = releaseNext;
+            policy = limit;
+            overLimit = limit.track();
+            previous.run();
+        }
+
+        @Override
+        public void warn(String event, String reason) {
+            log.warn(event, reason);
         }
 
         /** Called for each record, so it checks only after a wake-up, as the timer causes them. */
@@ -284,8 +272,11 @@ final class BackupSender {
             }
         }
 
-        /** Ends the backup if it must not go on, and returns whether it did. */
-        private boolean abortIfAbandoned() {
+        @Override
+        public boolean abortIfAbandoned() {
+            if (ended) {
+                return true;
+            }
             if (out.isCancelled()) {
                 end();
                 log.aborted("the client cancelled the call");
@@ -327,24 +318,15 @@ final class BackupSender {
             }
         }
 
-        private void releaseSnapshot() {
-            if (snapshot != null) {
-                snapshot.close();
-                snapshot = null;
-            }
-            overLimit = () -> false;
-        }
-
         private void end() {
             ended = true;
             stallCheck.cancel(false);
             resourceCheck.cancel(false);
-            if (stream instanceof SpooledBackup spooled) {
-                spooled.close();
-            }
             stream = null;
             inProgress.decrementAndGet();
-            releaseSnapshot();
+            release.run();
+            release = () -> {};
+            overLimit = () -> false;
         }
     }
 }

@@ -8,7 +8,6 @@ import java.nio.file.Path;
  * How a member makes backups.
  *
  * @param format the format for a call that asks for none
- * @param spoolDirectory where a backup of a store on the heap is kept while its client reads it
  * @param storeDirectory where the storage engine is, which may be another disk
  */
-public record BackupSettings(BackupFormat format, Path spoolDirectory, Path storeDirectory) {}
+public record BackupSettings(BackupFormat format, Path dataDirectory, Path storeDirectory) {}

@@ -33,7 +33,6 @@ import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 import io.jangada.server.backup.BackupFormat;
-import io.jangada.server.backup.BackupSpool;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.BackupPolicy;
@@ -63,7 +62,6 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 new BackupSender(
                         replica::snapshot,
                         BackupEncoder.of(replica),
-                        new BackupSpool(settings.spoolDirectory()),
                         BackupSender.BackupLimits.standard(() -> backupPolicy(settings)),
                         BackupLog.of(replica));
         this.backupFormat = settings.format();
@@ -296,6 +294,6 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private BackupPolicy backupPolicy(BackupSettings settings) {
         return replica.activeStore()
                 .strategy()
-                .backupPolicy(replica::store, settings.storeDirectory().toFile()::getUsableSpace);
+                .backupPolicy(replica::store, settings.dataDirectory(), settings.storeDirectory());
     }
 }

@@ -41,9 +41,4 @@ public record BackupDiskLimit(Supplier<Store> store, LongSupplier freeBytes, lon
     public String reason() {
         return "it kept too much compacted history on disk";
     }
-
-    @Override
-    public boolean spools() {
-        return false;
-    }
 }

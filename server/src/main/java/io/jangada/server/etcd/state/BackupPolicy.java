@@ -1,6 +1,11 @@
 package io.jangada.server.etcd.state;
 
+import io.jangada.server.backup.BackupStream;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** How long a backup may keep its snapshot of the store open. */
 public interface BackupPolicy {
@@ -13,6 +18,19 @@ public interface BackupPolicy {
     /** What the log says then. */
     String reason();
 
-    /** Whether the backup is written to a file first, which releases the snapshot early. */
-    boolean spools();
+    /** Returns the stream to send, or null if the backup was aborted meanwhile. It may block. */
+    default @Nullable BackupStream open(Supplier<BackupStream> fromSnapshot, Transfer transfer) {
+        return fromSnapshot.get();
+    }
+
+    /** The backup that is being opened. */
+    interface Transfer {
+        /** Ends the backup if it must not go on, and returns whether it has ended. */
+        boolean abortIfAbandoned();
+
+        /** Releases the snapshot, and holds something else within {@code limit} until the end. */
+        void holdInstead(BackupPolicy limit, Runnable release);
+
+        void warn(String event, String reason);
+    }
 }

@@ -17,9 +17,6 @@ public final class ClusterQuota {
     /** Stands for no quota. */
     public static final long NONE = Long.MAX_VALUE;
 
-    /** A store in memory shares the heap with everything else. */
-    private static final double HEAP_SHARE = 0.4;
-
     /** A store below this fraction of its cap is converted long before it can reach the cap. */
     private static final int QUICK_CONVERSION_DIVISOR = 16;
 
@@ -55,11 +52,6 @@ public final class ClusterQuota {
     /** Connects the node, which can only be started after its state machine exists. */
     public void readMembersFrom(Supplier<Members> configuration) {
         members = configuration;
-    }
-
-    /** Returns the largest quota for a store on a heap of {@code heapBytes}. */
-    public static long capForHeap(long heapBytes) {
-        return (long) (heapBytes * HEAP_SHARE);
     }
 
     /** Returns the quota that this member's proposals carry, and that it reports. */

@@ -7,8 +7,8 @@ import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.streaming.MessageLayout;
 import io.jangada.server.streaming.StreamedMessage;
 
+import java.nio.file.Path;
 import java.util.OptionalLong;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Serves a store on disk: results are copies, and large ones stay there until they are sent. */
@@ -74,8 +74,8 @@ public enum DiskStrategy implements StoreStrategy {
     }
 
     @Override
-    public BackupPolicy backupPolicy(Supplier<Store> stores, LongSupplier freeDiskBytes) {
-        return BackupDiskLimit.standard(stores, freeDiskBytes);
+    public BackupPolicy backupPolicy(Supplier<Store> stores, Path dataDir, Path storeDir) {
+        return BackupDiskLimit.standard(stores, storeDir.toFile()::getUsableSpace);
     }
 
     private static ResultBudget streaming(long scannedMax) {

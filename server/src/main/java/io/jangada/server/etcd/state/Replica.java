@@ -14,7 +14,6 @@ import io.jangada.kv.Txn;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.engine.StorageEngine;
-import io.jangada.node.ChangeOutcome;
 import io.jangada.node.Clock;
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.ImageOutcome;
@@ -29,7 +28,6 @@ import io.jangada.node.TransferOutcome;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionStats;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 
@@ -286,11 +284,6 @@ public final class Replica implements TimerHost {
 
     public MemberView memberView() {
         return memberView;
-    }
-
-    /** Asks the leader to replace the configuration {@code expected} with {@code next}. */
-    public CompletableFuture<ChangeOutcome> changeMembers(Members expected, Members next) {
-        return node.changeMembers(expected, next);
     }
 
     public ServerId self() {

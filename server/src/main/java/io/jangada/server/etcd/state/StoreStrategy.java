@@ -6,8 +6,8 @@ import io.jangada.kv.Store;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.streaming.MessageLayout;
 
+import java.nio.file.Path;
 import java.util.OptionalLong;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -45,5 +45,5 @@ public interface StoreStrategy {
     long quotaBytesMax();
 
     /** The policy for a backup that starts now; {@code stores} supplies the current store. */
-    BackupPolicy backupPolicy(Supplier<Store> stores, LongSupplier freeDiskBytes);
+    BackupPolicy backupPolicy(Supplier<Store> stores, Path dataDir, Path storeDir);
 }

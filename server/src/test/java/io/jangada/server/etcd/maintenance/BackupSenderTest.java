@@ -23,10 +23,10 @@ import io.jangada.node.Loader;
 import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;
 import io.jangada.server.backup.BackupFormat;
-import io.jangada.server.backup.BackupSpool;
 import io.jangada.server.etcd.state.BackupDiskLimit;
 import io.jangada.server.etcd.state.ServerStateMachine;
 import io.jangada.server.legacy.BackupMemoryLimit;
+import io.jangada.server.legacy.BackupSpool;
 import io.jangada.server.support.FakeCallContext;
 import io.jangada.testing.Await;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -129,13 +129,14 @@ class BackupSenderTest {
             Consumer<Consumer<ImageOutcome>> snapshots,
             int backupsMax,
             Duration stallCheckInterval) {
-        BackupMemoryLimit memory = new BackupMemoryLimit(database::store, memoryBytesMax);
+        BackupMemoryLimit memory =
+                new BackupMemoryLimit(
+                        database::store, memoryBytesMax, new BackupSpool(folder, freeBytes::get));
         BackupDiskLimit disk =
                 new BackupDiskLimit(database::store, freeBytes::get, smallStoreBytes);
         return new BackupSender(
                 snapshots,
                 new BackupEncoder(7, 1, () -> ClusterVersion.LATEST, () -> false),
-                new BackupSpool(folder, freeBytes::get),
                 new BackupSender.BackupLimits(
                         backupsMax,
                         stallCheckInterval,

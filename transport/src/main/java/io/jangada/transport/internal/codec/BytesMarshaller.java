@@ -9,10 +9,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 
 /** The gRPC marshaller for messages that are already encoded. gRPC limits their size. */
-final class BytesMarshaller implements MethodDescriptor.Marshaller<Bytes> {
-    static final BytesMarshaller INSTANCE = new BytesMarshaller();
-
-    private BytesMarshaller() {}
+enum BytesMarshaller implements MethodDescriptor.Marshaller<Bytes> {
+    INSTANCE;
 
     @Override
     public InputStream stream(Bytes message) {

@@ -18,12 +18,10 @@ import java.nio.ByteBuffer;
  * The gRPC marshaller for frame batches. It writes straight into gRPC's buffers: the length is
  * known in advance, and the bytes pass through one small chunk that stays in the CPU cache.
  */
-final class FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBatch> {
-    static final FrameBatchMarshaller INSTANCE = new FrameBatchMarshaller();
+enum FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBatch> {
+    INSTANCE;
 
     private static final int CHUNK_BYTES = 16 << 10;
-
-    private FrameBatchMarshaller() {}
 
     @Override
     public InputStream stream(FrameBatch batch) {

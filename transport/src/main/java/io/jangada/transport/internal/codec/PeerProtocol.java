@@ -3,7 +3,6 @@ package io.jangada.transport.internal.codec;
 import io.grpc.MethodDescriptor;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
-import io.jangada.transport.FormerMemberLookup;
 import io.jangada.transport.TransportLimits;
 
 import java.util.List;
@@ -47,10 +46,7 @@ public final class PeerProtocol {
     /** Returns the cluster's configuration to a joining server, which does not know its id yet. */
     public static final MethodDescriptor<Bytes, Bytes> MEMBERS = unary("Members");
 
-    /**
-     * Like {@link #MEMBERS}, but only for a member that has run before; see {@link
-     * FormerMemberLookup}.
-     */
+    /** Like {@link #MEMBERS}, but only for a member that has run before. */
     public static final MethodDescriptor<Bytes, Bytes> FORMER_MEMBER = unary("FormerMember");
 
     /** An RPC outside the Raft protocol, sent on the {@link ConnectionType#CONTROL} connection. */

@@ -30,6 +30,7 @@ import io.jangada.transport.internal.handshake.RateLimitedLog;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.GrpcVersions;
 import io.jangada.transport.internal.socket.HostResolver;
+import io.jangada.transport.internal.socket.TransportHost;
 
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,7 @@ public final class OutboundConnection {
     private final Receiver receiver;
     private final PeerCounters counters;
     private final RateLimitedLog warnings;
+    private final TransportHost host;
     private final PeerSockets sockets;
     private final ScheduledExecutorService loop;
     private final SendQueue queue;
@@ -90,6 +92,7 @@ public final class OutboundConnection {
             Receiver receiver,
             PeerCounters counters,
             RateLimitedLog warnings,
+            TransportHost host,
             PeerSockets sockets,
             ScheduledExecutorService loop) {
         this.settings = settings;
@@ -100,6 +103,7 @@ public final class OutboundConnection {
         this.receiver = receiver;
         this.counters = counters;
         this.warnings = warnings;
+        this.host = host;
         this.sockets = sockets;
         this.loop = loop;
         this.queue = new SendQueue(limits);
@@ -235,7 +239,7 @@ public final class OutboundConnection {
 
     /** Call it only from the event loop, which therefore cannot have terminated. */
     private void schedule(Runnable task, long delayNanos) {
-        var unused = loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        var unused = host.timer().schedule(loop, task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private void connect() {
@@ -310,13 +314,13 @@ public final class OutboundConnection {
         if (current != attempt || closed) {
             return;
         }
-        long startNanos = System.nanoTime();
+        long startNanos = host.clock().now();
         current.ask(
                 Bytes.EMPTY,
                 ROUND_TRIP_INTERVAL_NANOS,
                 response -> {
                     if (response != null) {
-                        counters.roundTripListener.accept(System.nanoTime() - startNanos);
+                        counters.roundTripListener.accept(host.clock().now() - startNanos);
                     }
                 });
         schedule(() -> measureRoundTrip(current), ROUND_TRIP_INTERVAL_NANOS);
@@ -343,7 +347,8 @@ public final class OutboundConnection {
             consecutiveFailures = 0;
         }
         Duration wait = refused ? limits.backoffRefused() : backoff(limits, consecutiveFailures++);
-        reconnect = loop.schedule(this::connect, jittered(wait), TimeUnit.NANOSECONDS);
+        reconnect =
+                host.timer().schedule(loop, this::connect, jittered(wait), TimeUnit.NANOSECONDS);
         if (mayHaveLostFrames) {
             receiver.lost(peer);
         }
@@ -364,7 +369,7 @@ public final class OutboundConnection {
     private void reportToFoundingGuard(Attempt ended, Status status, Metadata trailers) {
         String description = String.valueOf(status.getDescription());
         if (!refused) {
-            helloExchange.founding().onUnreachable(peer, System.nanoTime() - ended.startNanos);
+            helloExchange.founding().onUnreachable(peer, host.clock().now() - ended.startNanos);
         } else if (helloExchange.isCredible(peer, ended.address)) {
             helloExchange.founding().onRefused(peer, description, trailers);
         } else {
@@ -451,7 +456,7 @@ public final class OutboundConnection {
         private final Address address;
         private final ManagedChannel channel;
         private final ClientCall<FrameBatch, FrameBatch> call;
-        private final long startNanos = System.nanoTime();
+        private final long startNanos = host.clock().now();
         private boolean accepted;
         private boolean timedOut;
 
@@ -463,7 +468,7 @@ public final class OutboundConnection {
 
         /** Whether the connection lasted long enough to reset the backoff. */
         boolean wasStable() {
-            return accepted && System.nanoTime() - startNanos > limits.backoffMax().toNanos();
+            return accepted && host.clock().now() - startNanos > limits.backoffMax().toNanos();
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.jangada.transport.internal.connection;
 
+import io.jangada.node.Clock;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Traffic;
 
@@ -22,20 +23,26 @@ public final class PeerCounters {
     final AtomicInteger activeOut = new AtomicInteger();
     final AtomicInteger activeIn = new AtomicInteger();
 
-    /**
-     * When the newest inbound control or append stream was accepted, from {@link System#nanoTime}.
-     */
+    private final Clock clock;
+
+    /** When the newest inbound control or append stream was accepted. */
     volatile long lastHelloNanos;
 
     /** Receives each measured round-trip time, in nanoseconds. */
     final LongConsumer roundTripListener;
 
-    public PeerCounters(LongConsumer roundTripListener) {
+    public PeerCounters(Clock clock, LongConsumer roundTripListener) {
+        this.clock = clock;
         this.roundTripListener = roundTripListener;
     }
 
     /** See {@link io.jangada.node.Transport#electionTimeoutMillis}. */
     public volatile long electionTimeoutMillis = Long.MAX_VALUE;
+
+    void countInboundStream() {
+        lastHelloNanos = clock.now();
+        activeIn.incrementAndGet();
+    }
 
     public Traffic toTraffic(ServerId peer) {
         return new Traffic(

@@ -254,12 +254,10 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
             ServerCall<FrameBatch, FrameBatch> call,
             HelloExchange.Accepted hello,
             HelloExchange.@Nullable Provisional provisional) {
-        PeerCounters peerCounters = counters.apply(hello.from());
-        InboundStream stream = new InboundStream(call, hello, provisional, peerCounters);
+        InboundStream stream = new InboundStream(call, hello, provisional);
         call.sendHeaders(new Metadata());
         if (hello.type().carriesRaftMessages()) {
-            peerCounters.lastHelloNanos = System.nanoTime();
-            peerCounters.activeIn.incrementAndGet();
+            stream.peerCounters.countInboundStream();
         }
         InboundStream older = streams.put(stream.key, stream);
         if (older != null) {
@@ -309,13 +307,12 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
         InboundStream(
                 ServerCall<FrameBatch, FrameBatch> call,
                 HelloExchange.Accepted hello,
-                HelloExchange.@Nullable Provisional provisional,
-                PeerCounters peerCounters) {
+                HelloExchange.@Nullable Provisional provisional) {
             this.call = call;
             this.hello = hello;
             this.key = new StreamKey(hello.from(), hello.type());
             this.provisional = provisional;
-            this.peerCounters = peerCounters;
+            this.peerCounters = counters.apply(hello.from());
             this.guarded = helloExchange.boots().connect(hello.from(), hello.claim());
         }
 
@@ -348,15 +345,9 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
 
         @Override
         public void onMessage(FrameBatch batch) {
-            switch (batch) {
-                case FrameBatch.Incoming incoming -> read(incoming.bytes());
-                case FrameBatch.Outgoing ignored ->
-                        throw new IllegalStateException(
-                                "received an outgoing batch, which the marshaller never produces");
-            }
-        }
+            // The marshaller parses no other kind.
+            Bytes bytes = ((FrameBatch.Incoming) batch).bytes();
 
-        private void read(Bytes bytes) {
             List<Frame> frames;
             try {
                 frames = FrameReader.read(bytes, hello.from(), limits);

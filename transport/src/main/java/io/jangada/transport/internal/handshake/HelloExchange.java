@@ -14,7 +14,6 @@ import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
-import io.jangada.transport.FormerMemberLookup;
 import io.jangada.transport.Incarnations;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
@@ -60,7 +59,7 @@ public final class HelloExchange {
     private final BootExchange boots;
     private final FoundingExchange founding;
 
-    /** See {@link FormerMemberLookup#serve}. */
+    /** Founders with this cluster token or name may ask for their former cluster. */
     private volatile @Nullable String clusterToken;
 
     /** The member behind this transport; null until the transport starts. */

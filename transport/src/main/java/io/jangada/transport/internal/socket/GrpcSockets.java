@@ -60,9 +60,8 @@ public final class GrpcSockets {
     }
 
     /** Returns a basic channel builder for {@code address}, with TLS if the address requires it. */
-    @SuppressWarnings("deprecation")
-    public // The alternative registers a resolver for the whole JVM.
-    static ManagedChannelBuilder<?> channelBuilder(
+    @SuppressWarnings("deprecation") // The alternative registers a resolver for the whole JVM.
+    public static ManagedChannelBuilder<?> channelBuilder(
             Address address,
             @Nullable PeerTls tls,
             Duration connectTimeout,

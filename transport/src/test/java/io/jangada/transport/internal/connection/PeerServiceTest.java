@@ -41,7 +41,7 @@ class PeerServiceTest {
     private final PeerDirectory peers =
             new PeerDirectory(b.settings, TestTransport.WARNINGS, System::nanoTime);
     private final HelloExchange helloExchange = new HelloExchange(b.settings, peers, b);
-    private final PeerCounters counters = new PeerCounters(_ -> {});
+    private final PeerCounters counters = new PeerCounters(System::nanoTime, _ -> {});
     private final PeerService service = newService(helloExchange);
 
     private PeerService newService(HelloExchange hellos) {

@@ -1,11 +1,10 @@
-package io.jangada.embedded;
-
-import io.jangada.node.Node;
+package io.jangada.embedded.internal.host;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -16,63 +15,71 @@ import java.util.function.Function;
  * <p>Attempts run one after the other, on the member's threads or its timer, and must not block.
  * Thread-safe.
  */
-final class RetryLoop<T extends @Nullable Object> {
+public final class RetryLoop<T extends @Nullable Object> {
     private static final long PAUSE_MIN_MILLIS = 5;
     private static final long PAUSE_MAX_MILLIS = 200;
 
+    /** What a product's failures mean. */
+    public interface Policy {
+        HostEnvironment environment();
+
+        /** The failure of a request whose first attempt has not ended in time. */
+        Throwable noResponse(Duration timeout);
+
+        /** The failure for an attempt that would start now, or null if it may start. */
+        default @Nullable Throwable stopped() {
+            return null;
+        }
+
+        boolean isTransient(Throwable failure);
+
+        boolean mayHaveTakenEffect(Throwable failure);
+
+        /** Returns the same failure for a request that may have taken effect. */
+        Throwable asUnknown(Throwable failure);
+    }
+
     private final Function<RetryLoop<T>, CompletableFuture<T>> attempt;
-    private final RequestGate gate;
+    private final Policy policy;
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
     // Guarded by this.
-    private RaftException lastFailure;
+    private Throwable lastFailure;
     private boolean mayHaveTakenEffect;
     private boolean writeInFlight;
     private boolean ended;
     private long pauseMillis = PAUSE_MIN_MILLIS;
 
     private RetryLoop(
-            Duration timeout,
-            RequestGate gate,
-            Function<RetryLoop<T>, CompletableFuture<T>> attempt) {
+            Duration timeout, Policy policy, Function<RetryLoop<T>, CompletableFuture<T>> attempt) {
         this.attempt = attempt;
-        this.gate = gate;
-        this.lastFailure =
-                new RaftException(
-                        FailureReason.TIMED_OUT,
-                        "no response within %d ms; a majority may be down or unreachable"
-                                .formatted(timeout.toMillis()));
+        this.policy = policy;
+        this.lastFailure = policy.noResponse(timeout);
     }
 
-    /**
-     * Starts a request.
-     *
-     * @param gate tells when the member takes no more requests
-     * @param attempt makes one attempt, which fails with a {@link RaftException}
-     */
-    static <T extends @Nullable Object> CompletableFuture<T> run(
-            Duration timeout,
-            RequestGate gate,
-            Function<RetryLoop<T>, CompletableFuture<T>> attempt) {
-        RetryLoop<T> loop = new RetryLoop<>(timeout, gate, attempt);
-        gate.environment()
+    /** Starts a request. */
+    public static <T extends @Nullable Object> CompletableFuture<T> run(
+            Duration timeout, Policy policy, Function<RetryLoop<T>, CompletableFuture<T>> attempt) {
+        RetryLoop<T> loop = new RetryLoop<>(timeout, policy, attempt);
+        policy.environment()
                 .scheduleUnlessDone(loop.result, timeout.toNanos(), () -> loop.fail(null));
         loop.next();
         return loop.result;
     }
 
-    /** Completes with the read index once a read is linearizable. */
-    static CompletableFuture<Long> readBarrier(Node<?> node) {
-        return node.read().thenApply(NodeOutcomes::indexOf);
+    /** Removes the wrapper that a dependent stage puts around an exception. */
+    public static Throwable unwrap(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 
     /**
      * An attempt calls this before it sends something that may take effect. It throws if the
      * request has already been reported as failed.
      */
-    synchronized void beginWrite() {
+    public synchronized void beginWrite() {
         if (ended) {
-            throw lastFailure;
+            throw new CompletionException(lastFailure);
         }
         writeInFlight = true;
     }
@@ -81,7 +88,7 @@ final class RetryLoop<T extends @Nullable Object> {
         if (result.isDone()) {
             return;
         }
-        RaftException refusal = gate.stopped();
+        Throwable refusal = policy.stopped();
         if (refusal != null) {
             fail(refusal);
             return;
@@ -95,47 +102,36 @@ final class RetryLoop<T extends @Nullable Object> {
     private void onAttemptEnded(T value, @Nullable Throwable thrown) {
         if (thrown == null) {
             result.complete(value);
-        } else if (RequestGate.unwrap(thrown) instanceof RaftException failure) {
-            long pause = recordFailure(failure);
-            if (isTransient(failure.reason())) {
-                var unused =
-                        gate.environment()
-                                .timer()
-                                .schedule(this::next, pause, TimeUnit.MILLISECONDS);
-            } else {
-                fail(failure);
-            }
+            return;
+        }
+        Throwable failure = unwrap(thrown);
+        long pause = recordFailure(failure);
+        if (policy.isTransient(failure)) {
+            var unused =
+                    policy.environment().timer().schedule(this::next, pause, TimeUnit.MILLISECONDS);
         } else {
-            result.completeExceptionally(thrown);
+            fail(failure);
         }
     }
 
     /** Returns the pause before the next attempt. */
-    private synchronized long recordFailure(RaftException failure) {
+    private synchronized long recordFailure(Throwable failure) {
         lastFailure = failure;
-        mayHaveTakenEffect |= failure.mayHaveTakenEffect();
+        mayHaveTakenEffect |= policy.mayHaveTakenEffect(failure);
         writeInFlight = false;
         long pause = pauseMillis;
         pauseMillis = Math.min(2 * pause, PAUSE_MAX_MILLIS);
         return pause;
     }
 
-    /** After {@code STOPPED} the next round fails at once, with the cause of the stop. */
-    private static boolean isTransient(FailureReason reason) {
-        return switch (reason) {
-            case BUSY, NO_LEADER, BEHIND, NO_SPACE, TIMED_OUT, STOPPED -> true;
-            case TOO_LARGE, SESSION_EXPIRED, UNSUPPORTED, INVALID -> false;
-        };
-    }
-
     /** Ends the request with {@code failure}, or with the last attempt's if that is null. */
-    void fail(@Nullable RaftException failure) {
-        RaftException reported;
+    public void fail(@Nullable Throwable failure) {
+        Throwable reported;
         synchronized (this) {
             ended = true;
             reported = failure == null ? lastFailure : failure;
             if (mayHaveTakenEffect || writeInFlight) {
-                reported = reported.asUnknown();
+                reported = policy.asUnknown(reported);
             }
         }
         result.completeExceptionally(reported);

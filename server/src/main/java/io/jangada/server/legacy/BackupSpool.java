@@ -1,6 +1,9 @@
-package io.jangada.server.backup;
+package io.jangada.server.legacy;
 
 import io.jangada.raft.Bytes;
+import io.jangada.server.backup.BackupStream;
+import io.jangada.server.etcd.state.BackupPolicy;
+import io.jangada.server.etcd.state.EtcdError;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +24,10 @@ import java.util.function.LongSupplier;
  * Copies backups to temporary files, so that a slow client holds disk space instead of a snapshot
  * on the heap. A file loses its name as soon as it is open, so the operating system frees it
  * however the process ends. Thread-safe; all methods block.
+ *
+ * @param freeBytes supplies the free space of the directory's file system
  */
-public final class BackupSpool {
+public record BackupSpool(Path directory, LongSupplier freeBytes) {
     /** The name that each file has for an instant. */
     static final String FILE = "backup.spool";
 
@@ -35,18 +40,8 @@ public final class BackupSpool {
      */
     static final int STEP_BYTES = 16 << 20;
 
-    private final Path directory;
-    private final LongSupplier freeBytes;
-
-    /** Spools into {@code directory}. */
-    public BackupSpool(Path directory) {
-        this(directory, () -> directory.toFile().getUsableSpace());
-    }
-
-    /** Takes the free space of the directory's file system from {@code freeBytes}. */
-    public BackupSpool(Path directory, LongSupplier freeBytes) {
-        this.directory = directory;
-        this.freeBytes = freeBytes;
+    BackupSpool(Path directory) {
+        this(directory, directory.toFile()::getUsableSpace);
     }
 
     /**
@@ -60,7 +55,7 @@ public final class BackupSpool {
             throws IOException {
         long bytes = source.remainingBytes();
         checkSpace(bytes, bytes);
-        FileChannel file = createUnlinked();
+        FileChannel file = createUnlinked(directory.resolve(FILE));
         boolean complete = false;
         try {
             long unsyncedBytes = 0;
@@ -97,8 +92,7 @@ public final class BackupSpool {
     }
 
     /** Synchronized, because all files have the same name. A crash can leave only that one. */
-    private synchronized FileChannel createUnlinked() throws IOException {
-        Path file = directory.resolve(FILE);
+    private static synchronized FileChannel createUnlinked(Path file) throws IOException {
         Files.deleteIfExists(file);
         return FileChannel.open(
                 file,
@@ -111,7 +105,7 @@ public final class BackupSpool {
     }
 
     /** A backup in a temporary file, which closing frees. Used by one thread at a time. */
-    public final class SpooledBackup implements BackupStream, AutoCloseable {
+    public final class SpooledBackup implements BackupStream, BackupPolicy, AutoCloseable {
         private final FileChannel file;
 
         /** The size of the file without its hash. */
@@ -127,8 +121,19 @@ public final class BackupSpool {
         /**
          * Whether the disk has filled up so far that the write-ahead log needs this file's space.
          */
-        public boolean isSpaceNeeded() {
-            return freeBytes.getAsLong() < LOG_RESERVE_BYTES / 2;
+        @Override
+        public BooleanSupplier track() {
+            return () -> freeBytes.getAsLong() < LOG_RESERVE_BYTES / 2;
+        }
+
+        @Override
+        public EtcdError error() {
+            return EtcdError.SNAPSHOT_DISK_FULL;
+        }
+
+        @Override
+        public String reason() {
+            return "the disk is almost full";
         }
 
         @Override

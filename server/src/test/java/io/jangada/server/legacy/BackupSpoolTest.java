@@ -1,9 +1,11 @@
-package io.jangada.server.backup;
+package io.jangada.server.legacy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.server.backup.BackupSpool.SpooledBackup;
+import io.jangada.server.backup.BackupStream;
+import io.jangada.server.backup.HashingStream;
+import io.jangada.server.legacy.BackupSpool.SpooledBackup;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,0 +1,18 @@
+package io.jangada.server.datadir;
+
+import io.jangada.embedded.internal.host.Host;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.StartupException;
+import io.jangada.server.memory.MemoryBudget;
+
+/** Opens a member's directory without starting the member. */
+public final class TestHosts {
+    private TestHosts() {}
+
+    public static Host<?> open(ServerConfig config) throws StartupException {
+        MemoryBudget budget = MemoryBudget.ofJvm();
+        try (StoreDirectory store = new StoreDirectory(config, budget, null)) {
+            return ServerBootstrap.open(config, budget, store);
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package io.jangada.transport.internal.socket;
+
+import io.grpc.CallOptions;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Malformed;
+import io.jangada.transport.Address;
+import io.jangada.transport.Joining;
+import io.jangada.transport.PeerSockets;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.internal.codec.PeerMessages;
+import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.handshake.RateLimitedLog;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/** The blocking calls of a server that has no identity yet, each on sockets of its own. */
+public final class SeedCalls implements AutoCloseable {
+    /** Netty's default. The timeout of the call usually ends an attempt earlier. */
+    private static final Duration SEED_CONNECT_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Duration FOUNDER_CONNECT_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration FOUNDER_CALL_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final PeerSockets sockets;
+    private final List<ManagedChannel> channels = new ArrayList<>();
+
+    private SeedCalls(PeerSockets sockets) {
+        this.sockets = sockets;
+    }
+
+    /** See {@link Joining#fetch}. */
+    public static Joining fetchMembers(
+            Address seed, @Nullable PeerTls tls, Duration timeout, Supplier<PeerSockets> newSockets)
+            throws IOException {
+        try (SeedCalls calls = new SeedCalls(newSockets.get())) {
+            ManagedChannel channel = calls.connect(seed, tls, SEED_CONNECT_TIMEOUT);
+            CallOptions options =
+                    CallOptions.DEFAULT.withDeadlineAfter(
+                            timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return PeerMessages.decodeMembersReply(
+                    ClientCalls.blockingUnaryCall(
+                            channel, PeerProtocol.MEMBERS, options, Bytes.EMPTY));
+        } catch (StatusRuntimeException failed) {
+            String reason =
+                    HostResolver.isUnknownHost(failed.getStatus())
+                            ? "UNAVAILABLE: " + HostResolver.describeUnknownHost(seed)
+                            : String.valueOf(failed.getMessage());
+            throw new IOException(RateLimitedLog.sanitize(reason), failed);
+        } catch (Malformed malformed) {
+            throw new IOException(
+                    "the member's response is malformed: " + malformed.what(), malformed);
+        } catch (LinkageError failure) {
+            throw GrpcVersions.incompatible(failure);
+        }
+    }
+
+    /**
+     * Asks all {@code founders} at once, and returns the cluster of the first that has the same
+     * token and has known a data directory at {@code ownUrls}, or else null. Blocks for at most
+     * five seconds. Safety does not depend on the answer.
+     */
+    public static @Nullable Joining findFormerCluster(
+            List<Address> founders,
+            String token,
+            List<String> ownUrls,
+            @Nullable PeerTls tls,
+            Supplier<PeerSockets> newSockets) {
+        List<Address> callable =
+                founders.stream().filter(each -> tls != null || !each.tls()).toList();
+        if (callable.isEmpty()) {
+            return null;
+        }
+        try (SeedCalls calls = new SeedCalls(newSockets.get())) {
+            Bytes request = new PeerMessages.FormerMemberRequest(token, ownUrls).encode();
+            FirstResponse first = new FirstResponse(callable.size());
+            for (Address founder : callable) {
+                ManagedChannel channel = calls.connect(founder, tls, FOUNDER_CONNECT_TIMEOUT);
+                ClientCalls.asyncUnaryCall(
+                        channel.newCall(PeerProtocol.FORMER_MEMBER, CallOptions.DEFAULT),
+                        request,
+                        first);
+            }
+            return first.await();
+        } catch (LinkageError failure) {
+            throw GrpcVersions.incompatible(failure);
+        }
+    }
+
+    private ManagedChannel connect(Address address, @Nullable PeerTls tls, Duration timeout) {
+        channels.add(
+                GrpcSockets.channelBuilder(address, tls, timeout, sockets, sockets.nextEventLoop())
+                        .directExecutor()
+                        .build());
+        return channels.getLast();
+    }
+
+    /** Waits, because Netty logs an error for a channel whose event loop ends before it. */
+    @Override
+    public void close() {
+        channels.forEach(ManagedChannel::shutdownNow);
+        try {
+            for (ManagedChannel channel : channels) {
+                channel.awaitTermination(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        sockets.shutdown(CLOSE_TIMEOUT);
+    }
+
+    /** Observes all calls, on their event loops. */
+    private static final class FirstResponse implements StreamObserver<Bytes> {
+        private final CompletableFuture<@Nullable Bytes> response = new CompletableFuture<>();
+        private final AtomicInteger callsInFlight;
+
+        FirstResponse(int calls) {
+            this.callsInFlight = new AtomicInteger(calls);
+        }
+
+        @Nullable Joining await() {
+            try {
+                Bytes reply = response.get(FOUNDER_CALL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+                return reply == null ? null : PeerMessages.decodeMembersReply(reply);
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                return null;
+            } catch (ExecutionException | TimeoutException | Malformed unanswered) {
+                return null;
+            }
+        }
+
+        @Override
+        public void onNext(Bytes reply) {
+            response.complete(reply);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            onCompleted();
+        }
+
+        @Override
+        public void onCompleted() {
+            if (callsInFlight.decrementAndGet() == 0) {
+                response.complete(null);
+            }
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.jangada.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.TransportHost;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
+
+final class HostClockTest {
+    private static final long NOW = 42;
+
+    @Test
+    void reconnectsAndStampsHellosOnTheHostsClock() {
+        int own = FreePorts.free();
+        int other = FreePorts.free();
+        Queue<Runnable> backoffs = new ConcurrentLinkedQueue<>();
+        TransportHost.LoopTimer timer =
+                (loop, task, delay, unit) -> {
+                    FutureTask<Boolean> once = new FutureTask<>(task, true);
+                    if (unit.toNanos(delay) <= TestTransport.LIMITS.backoffMax().toNanos()) {
+                        backoffs.add(() -> loop.execute(once));
+                    }
+                    return once;
+                };
+        TransportHost host = new TransportHost(ShadedPeerSockets::new, () -> NOW, timer, null);
+        try (TestTransport receiver = new TestTransport(TestTransport.settings(1, own, 2, other));
+                GrpcTransport hosted = new GrpcTransport(receiver.settings, receiver, null, host);
+                TestTransport peer = new TestTransport(TestTransport.settings(2, other, 1, own))) {
+            hosted.start(receiver);
+            Await.until(() -> backoffs.size() == PeerSockets.EVENT_LOOP_COUNT);
+            peer.start().awaitConnected();
+            assertThat(hosted.traffic().getFirst().activeOut()).isZero();
+
+            Await.until(() -> {
+                Optional.ofNullable(backoffs.poll()).ifPresent(Runnable::run);
+                return hosted.traffic().getFirst().isConnectedSince(NOW + 1);
+            });
+            assertThat(hosted.traffic().getFirst().helloAt()).isEqualTo(NOW);
+        }
+    }
+}
