@@ -3,8 +3,9 @@ package io.jangada.raft;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.SortedMap;
-import java.util.SortedSet;
+import java.util.function.Consumer;
 
 /**
  * Writes the primitives of the binary format, starting with the version byte.
@@ -122,10 +123,10 @@ final class CodecWriter {
     }
 
     CodecWriter writeMembers(Members members) {
-        writeServerIds(members.voters());
-        writeServerIds(members.outgoing());
-        writeServerIds(members.learners());
-        writeServerIds(members.joining());
+        writeList(members.voters(), this::writeServerId);
+        writeList(members.outgoing(), this::writeServerId);
+        writeList(members.learners(), this::writeServerId);
+        writeList(members.joining(), this::writeServerId);
         writeVarint(members.addresses().size());
         for (int i = 0; i < members.addresses().size(); i++) {
             writeByte(members.addresses().at(i));
@@ -133,9 +134,10 @@ final class CodecWriter {
         return this;
     }
 
-    private void writeServerIds(SortedSet<ServerId> servers) {
-        writeVarint(servers.size());
-        servers.forEach(this::writeServerId);
+    /** Writes the number of {@code values}, and then each of them. */
+    <T> void writeList(Collection<T> values, Consumer<T> writeOne) {
+        writeVarint(values.size());
+        values.forEach(writeOne);
     }
 
     /** Returns the result without copying. Nothing may be written afterwards. */

@@ -43,12 +43,7 @@ final class EntrySizeTable {
     }
 
     void put(long index, int size) {
-        getOrCreateChunk((int) ((index >>> CHUNK_BITS) - firstChunk))[
-                        (int) index & CHUNK_SIZE - 1] =
-                size;
-    }
-
-    private int[] getOrCreateChunk(int number) {
+        int number = (int) ((index >>> CHUNK_BITS) - firstChunk);
         if (number >= chunks.length) {
             chunks = Arrays.copyOf(chunks, Math.max(number + 1, 2 * chunks.length));
         }
@@ -57,6 +52,6 @@ final class EntrySizeTable {
             chunk = new int[CHUNK_SIZE];
             chunks[number] = chunk;
         }
-        return chunk;
+        chunk[(int) index & CHUNK_SIZE - 1] = size;
     }
 }

@@ -93,15 +93,10 @@ final class FollowerReads {
         to.writeVarint(inFlight.size());
         for (Request request : inFlight) {
             to.writeVarint(request.token());
-            encodeTickets(to, request.tickets());
+            to.writeList(request.tickets(), to::writeVarint);
         }
-        encodeTickets(to, unsent);
+        to.writeList(unsent, to::writeVarint);
         to.writeVarint(overdueBelowToken);
-    }
-
-    private static void encodeTickets(CodecWriter to, List<Long> tickets) {
-        to.writeVarint(tickets.size());
-        tickets.forEach(to::writeVarint);
     }
 
     void decode(CodecReader from) throws Malformed {

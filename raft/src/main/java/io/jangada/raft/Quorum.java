@@ -1,6 +1,8 @@
 package io.jangada.raft;
 
 import java.util.Arrays;
+import java.util.function.IntPredicate;
+import java.util.function.IntToLongFunction;
 
 /**
  * Counts majorities for one configuration; no other class does. A joint configuration needs
@@ -24,18 +26,6 @@ final class Quorum {
         servers = members.all().toArray(ServerId[]::new);
         voters = members.voters().stream().mapToInt(this::positionOf).toArray();
         outgoing = members.outgoing().stream().mapToInt(this::positionOf).toArray();
-    }
-
-    /** A condition on the server at a position. */
-    @FunctionalInterface
-    interface PositionPredicate {
-        boolean test(int position);
-    }
-
-    /** A value, such as a match index, of the server at a position. */
-    @FunctionalInterface
-    interface PositionValue {
-        long at(int position);
     }
 
     int serverCount() {
@@ -64,21 +54,21 @@ final class Quorum {
     }
 
     /** Whether the servers that satisfy the condition form a quorum. */
-    boolean isSatisfied(PositionPredicate condition) {
+    boolean isSatisfied(IntPredicate condition) {
         return quorumValue(position -> condition.test(position) ? 1 : 0) == 1;
     }
 
     /** The largest value that a quorum has reached. */
-    long quorumValue(PositionValue values) {
+    long quorumValue(IntToLongFunction values) {
         long reached = majorityValue(voters, values);
         return outgoing.length == 0 ? reached : Math.min(reached, majorityValue(outgoing, values));
     }
 
     /** There are few voters, so counting is faster than sorting and allocates nothing. */
-    private static long majorityValue(int[] positions, PositionValue values) {
+    private static long majorityValue(int[] positions, IntToLongFunction values) {
         long best = Long.MIN_VALUE;
         for (int candidate : positions) {
-            long value = values.at(candidate);
+            long value = values.applyAsLong(candidate);
             if (value > best && hasMajorityAtLeast(positions, values, value)) {
                 best = value;
             }
@@ -86,10 +76,11 @@ final class Quorum {
         return best;
     }
 
-    private static boolean hasMajorityAtLeast(int[] positions, PositionValue values, long value) {
+    private static boolean hasMajorityAtLeast(
+            int[] positions, IntToLongFunction values, long value) {
         int count = 0;
         for (int position : positions) {
-            if (values.at(position) >= value) {
+            if (values.applyAsLong(position) >= value) {
                 count++;
             }
         }

@@ -175,8 +175,7 @@ final class ReadIndexQueue {
     }
 
     void encode(CodecWriter to) {
-        to.writeVarint(awaitingFirstCommit.size());
-        awaitingFirstCommit.forEach(requester -> requester.encode(to));
+        to.writeList(awaitingFirstCommit, requester -> requester.encode(to));
         to.writeVarint(pending.size());
         for (PendingRead read : pending) {
             read.requester().encode(to);

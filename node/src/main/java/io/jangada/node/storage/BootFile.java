@@ -61,7 +61,7 @@ public final class BootFile {
                             .formatted(FILE, MetadataBlock.BYTES, identity.memberId()));
         }
         // A file that survived the deletion of all others describes the previous directory.
-        boolean own = best.incarnation() == identity.incarnation();
+        boolean own = best.storageId().incarnation() == identity.incarnation();
         return new BootFile(disk, storageId, own ? best : null);
     }
 
@@ -90,9 +90,8 @@ public final class BootFile {
 
     /** Replaces the contents with at most 4,048 bytes. Blocks until both copies are durable. */
     public void write(ByteBuffer body) throws IOException {
-        DualCopyFile.Contents contents =
-                new DualCopyFile.Contents(
-                        MetadataBlock.Kind.BOOTS, 1, storageId, sequence + 1, body);
+        MetadataBlock contents =
+                new MetadataBlock(MetadataBlock.Kind.BOOTS, 1, 0, storageId, sequence + 1, body);
         if (sequence == 0) {
             DualCopyFile.create(disk, FILE, contents);
         } else {

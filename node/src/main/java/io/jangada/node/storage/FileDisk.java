@@ -108,8 +108,8 @@ public final class FileDisk implements Disk {
                 throw exists;
             }
         }
-        syncDirectory(directory);
-        syncDirectory(parent);
+        DurableText.force(directory);
+        DurableText.force(parent);
     }
 
     /**
@@ -121,7 +121,7 @@ public final class FileDisk implements Disk {
         if (parent != null
                 && Files.isReadable(parent)
                 && Files.getFileStore(parent).equals(Files.getFileStore(directory))) {
-            syncDirectory(parent);
+            DurableText.force(parent);
         }
     }
 
@@ -226,13 +226,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public void forceDirectory() throws IOException {
-        syncDirectory(directory);
-    }
-
-    private static void syncDirectory(Path directory) throws IOException {
-        try (UninterruptibleFile channel = UninterruptibleFile.openToRead(directory)) {
-            channel.force(true);
-        }
+        DurableText.force(directory);
     }
 
     @Override

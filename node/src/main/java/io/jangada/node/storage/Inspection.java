@@ -7,10 +7,10 @@ import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.recovery.LostRecordScanner;
+import io.jangada.node.internal.recovery.RecoveredLog;
 import io.jangada.node.internal.recovery.RecoveryReader;
 import io.jangada.node.internal.recovery.RecoverySource;
 import io.jangada.node.internal.recovery.WalCommandScanner;
-import io.jangada.node.internal.recovery.WalReplayer;
 import io.jangada.node.internal.snapshotfile.SnapshotFiles;
 import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.node.internal.wal.VoteFile;
@@ -194,8 +194,8 @@ public record Inspection(
         return new Inspection(
                 reader == null ? null : reader.identity().content().identity(),
                 reader == null ? null : reader.hardState(),
-                reader == null || !read ? null : reader.replay().log(),
-                reader == null || !read ? 0 : reader.replay().prevTerm(),
+                reader == null || !read ? null : reader.log().entries(),
+                reader == null || !read ? 0 : reader.log().prevTerm(),
                 reader == null || !read ? null : usable(reader),
                 lostRecords == null ? null : lostRecords.members(),
                 lostRecords != null && lostRecords.mayHideConfiguration(),
@@ -215,19 +215,19 @@ public record Inspection(
     }
 
     private static Place usableInLog(RecoveryReader reader) {
-        WalReplayer replay = reader.replay();
-        Entries log = replay.log();
-        long index = Math.min(log.last(), replay.suspectFrom() - 1);
+        RecoveredLog log = reader.log();
+        long index = Math.min(log.lastIndex(), log.suspectFrom() - 1);
         Manifest newest = reader.snapshotInventory().newest();
-        if (newest != null && (newest.index() > index || isLogReplacedBySnapshot(replay))) {
+        if (newest != null && (newest.index() > index || isLogReplacedBySnapshot(reader))) {
             return new Place(newest.index(), newest.term());
         }
-        return new Place(index, index < log.first() ? replay.prevTerm() : log.term(index));
+        return new Place(index, log.termAt(Math.max(index, log.base())));
     }
 
-    private static boolean isLogReplacedBySnapshot(WalReplayer replay) {
+    private static boolean isLogReplacedBySnapshot(RecoveryReader reader) {
         try {
-            return replay.chooseSource() == RecoverySource.SNAPSHOT;
+            return reader.log().chooseSource(reader.membership().isAlone())
+                    == RecoverySource.SNAPSHOT;
         } catch (RecoveryException found) {
             return false; // already reported as a finding
         }
@@ -239,7 +239,7 @@ public record Inspection(
      */
     private static void verifyOlderSnapshots(
             Disk disk, RecoveryReader reader, FindingCollector findings) {
-        StorageId storageId = reader.identity().content().storageId();
+        StorageId storageId = reader.storageId();
         List<Manifest> all = reader.snapshotInventory().complete;
         for (Manifest manifest : all.subList(0, Math.max(0, all.size() - 1))) {
             SnapshotFiles snapshotFiles = reader.snapshotInventory().filesOf(manifest);
@@ -260,10 +260,11 @@ public record Inspection(
      * @param disk the disk that was given to {@link #of}
      */
     public boolean isCheckpoint(Disk disk, Manifest manifest) throws IOException {
-        SnapshotFiles files = new SnapshotFiles(manifest.index(), manifest.term());
+        SnapshotFiles files = new SnapshotFiles(manifest);
         try {
             return disk.list().contains(files.manifestFile())
-                    && files.readManifest(disk, readStorageId(disk)).checkpoint();
+                    && files.readManifest(disk, readStorageId(disk), files.manifestFile())
+                            .checkpoint();
         } catch (RecoveryException | MetadataBlock.NewerFormatException unreadable) {
             throw new IOException(unreadable.getMessage(), unreadable);
         }

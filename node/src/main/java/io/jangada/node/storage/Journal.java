@@ -1,16 +1,12 @@
 package io.jangada.node.storage;
 
-import io.jangada.node.internal.disk.FailStopLatch;
-import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.wal.OpenedWal;
 import io.jangada.node.internal.wal.SuspectEntries;
-import io.jangada.node.internal.wal.VoteFile;
 import io.jangada.node.internal.wal.WalAppender;
-import io.jangada.node.internal.wal.WalCompactor;
+import io.jangada.node.internal.wal.WalContext;
 import io.jangada.node.internal.wal.WalEntryCache;
 import io.jangada.node.internal.wal.WalFetcher;
-import io.jangada.node.internal.wal.WalScrubber;
-import io.jangada.node.internal.wal.WalSegmentPreallocator;
+import io.jangada.node.internal.wal.WalLanes;
 import io.jangada.raft.Check;
 import io.jangada.raft.Entries;
 import io.jangada.raft.HardState;
@@ -20,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
@@ -40,8 +37,6 @@ public final class Journal implements AutoCloseable {
     private final OpenedWal opened;
     private final WalEntryCache entryCache;
     private final SuspectEntries suspects;
-    private final RecoveredDamage damage;
-    private final @Nullable MachinePosition machinePosition;
 
     /** The last index of the log, including suspect entries. */
     private long last;
@@ -52,51 +47,21 @@ public final class Journal implements AutoCloseable {
     /** The highest index passed to {@link #compact}. */
     private long compactedUpTo;
 
-    private @Nullable Lanes lanes;
+    // Null until start(), since they need the listener.
+    private @Nullable WalLanes lanes;
+    private @Nullable Snapshots snapshots;
 
-    Journal(
-            Disk disk,
-            Limits limits,
-            OpenedWal opened,
-            Entries log,
-            RecoveredDamage damage,
-            @Nullable MachinePosition machinePosition) {
-        this.damage = damage;
-        this.machinePosition = machinePosition;
+    Journal(Disk disk, Limits limits, OpenedWal opened, long last, SuspectEntries suspects) {
         this.disk = disk;
         this.limits = limits;
         this.opened = opened;
-        this.entryCache = new WalEntryCache(limits.recentBytesMax(), log.last());
-        this.suspects = new SuspectEntries(log, damage.suspectFrom, damage.resendFrom);
-        this.last = log.last();
+        this.entryCache = new WalEntryCache(limits.recentBytesMax(), last);
+        this.suspects = suspects;
+        this.last = last;
     }
-
-    /**
-     * What recovery could not read.
-     *
-     * @param resendFrom the first index that is suspect for another reason than {@code entries}
-     */
-    record RecoveredDamage(
-            List<DamagedEntry> entries,
-            long suspectFrom,
-            long resendFrom,
-            @Nullable Manifest lostSnapshot) {}
 
     /** The number of an append or reset, and the lowest index that it changes. */
     private record QueuedWrite(long write, long firstIndex) {}
-
-    /** The parts that {@link #start} creates, since they need the listener. */
-    private record Lanes(
-            WalAppender appender,
-            VoteFile votes,
-            WalSegmentPreallocator preallocator,
-            WalCompactor compactor,
-            WalFetcher fetcher,
-            Snapshots snapshots,
-            WalScrubber scrubber,
-            FailStopLatch latch,
-            Listener listener,
-            LongSupplier nanoTime) {}
 
     /**
      * Starts the journal. Must be called once, before any other method.
@@ -105,45 +70,10 @@ public final class Journal implements AutoCloseable {
      */
     public void start(Listener listener, LongSupplier nanoTime) {
         Check.that(lanes == null, "the journal was already started");
-        StorageId storageId = opened.storageId();
-        FailStopLatch latch = new FailStopLatch(listener);
-        VoteFile votes =
-                new VoteFile(disk, storageId, latch, listener, opened.voteSequence(), nanoTime);
-        WalSegmentPreallocator preallocator =
-                new WalSegmentPreallocator(disk, latch, listener, limits, nanoTime, opened);
-        WalCompactor compactor = new WalCompactor(disk, latch, listener, opened, votes);
-        WalAppender appender =
-                new WalAppender(
-                        new WalAppender.Collaborators(
-                                disk, storageId, latch, listener, preallocator, votes, compactor),
-                        limits,
-                        opened,
-                        nanoTime);
-        WalFetcher fetcher =
-                new WalFetcher(
-                        disk,
-                        storageId,
-                        latch,
-                        listener,
-                        opened.entryIndex(),
-                        opened.repairs(),
-                        limits.fetchesMax());
-        Snapshots snapshots =
-                new Snapshots(
-                        disk, storageId, latch, nanoTime, limits.chunkBytes(), opened.snapshots());
-        WalScrubber scrubber = new WalScrubber(disk, opened, listener, nanoTime);
-        lanes =
-                new Lanes(
-                        appender,
-                        votes,
-                        preallocator,
-                        compactor,
-                        fetcher,
-                        snapshots,
-                        scrubber,
-                        latch,
-                        listener,
-                        nanoTime);
+        WalContext wal =
+                new WalContext(disk, limits, opened, listener, nanoTime, new AtomicBoolean());
+        snapshots = new Snapshots(wal);
+        lanes = new WalLanes(wal);
         listener.due(Lane.PREPARE);
     }
 
@@ -152,7 +82,7 @@ public final class Journal implements AutoCloseable {
      * none. May be called before {@link #start}.
      */
     public @Nullable MachinePosition machinePosition() {
-        return machinePosition;
+        return opened.machine();
     }
 
     /**
@@ -166,7 +96,7 @@ public final class Journal implements AutoCloseable {
 
     /** The damaged entries that {@link Recovery} found in the log, in ascending order. */
     public List<DamagedEntry> recoveredDamage() {
-        return damage.entries;
+        return opened.damagedEntries();
     }
 
     /**
@@ -174,7 +104,7 @@ public final class Journal implements AutoCloseable {
      * lost}, if it is intact and the log continues from it; otherwise null.
      */
     public @Nullable Manifest lostSnapshot() {
-        return damage.lostSnapshot;
+        return opened.lostSnapshot();
     }
 
     /** The first suspect index, or {@link Long#MAX_VALUE} if there is none. Raft thread only. */
@@ -207,31 +137,34 @@ public final class Journal implements AutoCloseable {
     public boolean repair(Entries entries, List<Payload> payloads, Runnable durable) {
         Check.that(entries.count() == payloads.size(), "each repaired entry needs one payload");
         boolean added = opened.repairs().add(entries, payloads, durable);
-        lanes().listener().due(Lane.PREPARE);
+        lanes().wal.listener().due(Lane.PREPARE);
         return added;
     }
 
     /** Sets how {@link Lane#PREPARE} scrubs the log, which at first it does not. Any thread. */
     public void setScrubPolicy(ScrubPolicy policy) {
-        lanes().scrubber().setPolicy(policy);
+        lanes().scrubber.setPolicy(policy);
     }
 
     /** The bytes that scrubbing has read. */
     public long scrubbedBytes() {
-        return lanes().scrubber().bytesRead();
+        return lanes().scrubber.bytesRead();
     }
 
     /** The passes over the log that scrubbing has completed. */
     public long scrubPasses() {
-        return lanes().scrubber().passes();
+        return lanes().scrubber.passes();
     }
 
-    private Lanes lanes() {
-        Lanes started = lanes;
-        if (started == null) {
+    private WalLanes lanes() {
+        return started(lanes);
+    }
+
+    private static <T> T started(@Nullable T part) {
+        if (part == null) {
             throw new IllegalStateException("the journal is not started; call start() first");
         }
-        return started;
+        return part;
     }
 
     /**
@@ -277,7 +210,7 @@ public final class Journal implements AutoCloseable {
                                 .formatted(payload.size(), limits.payloadBytesMax()));
             }
         }
-        WalAppender appender = lanes().appender();
+        WalAppender appender = lanes().appender;
         trackQueuedWrite(write, entries.first());
         entryCache.append(write, entries, payloads, appender.persistedWrite());
         int repaired = suspects.countReplaced(entries);
@@ -309,11 +242,11 @@ public final class Journal implements AutoCloseable {
         suspects.reset(index);
         opened.repairs().truncateFrom(0);
         last = index;
-        lanes().appender().reset(write, index, term);
+        lanes().appender.reset(write, index, term);
     }
 
     private void trackQueuedWrite(long write, long firstIndex) {
-        long persisted = lanes().appender().persistedWrite();
+        long persisted = lanes().appender.persistedWrite();
         while (!queuedWrites.isEmpty() && queuedWrites.getFirst().write() <= persisted) {
             queuedWrites.removeFirst();
         }
@@ -339,7 +272,7 @@ public final class Journal implements AutoCloseable {
                 awaited = queued.write();
             }
         }
-        lanes().compactor().compact(awaited, compactedUpTo);
+        lanes().compactor.compact(awaited, compactedUpTo);
     }
 
     /**
@@ -371,7 +304,7 @@ public final class Journal implements AutoCloseable {
      * Returns the snapshot store in the journal's directory. It must be used by a single thread.
      */
     public Snapshots snapshots() {
-        return lanes().snapshots();
+        return started(snapshots);
     }
 
     /** The maximum payload size of an entry, in bytes. */
@@ -386,12 +319,12 @@ public final class Journal implements AutoCloseable {
 
     /** Whether more than {@link Limits#queueBytesMax} bytes are queued for writing. */
     public boolean full() {
-        return lanes().appender().isQueueFull();
+        return queuedBytes() > limits.queueBytesMax();
     }
 
     /** The bytes queued for writing, including a record header for each entry. */
     public long queuedBytes() {
-        return lanes().appender().queuedBytes();
+        return lanes().appender.queuedBytes();
     }
 
     /**
@@ -402,8 +335,7 @@ public final class Journal implements AutoCloseable {
      */
     public long writeInFlightNanos(long now) {
         return Math.max(
-                lanes().appender().writeInFlightNanos(now),
-                lanes().votes().writeInFlightNanos(now));
+                lanes().appender.writeInFlightNanos(now), lanes().votes.writeInFlightNanos(now));
     }
 
     /**
@@ -423,7 +355,7 @@ public final class Journal implements AutoCloseable {
      * Queues the term and vote for writing; {@link Listener#saved} follows for each call, in order.
      */
     public void save(HardState hardState) {
-        lanes().votes().save(hardState);
+        lanes().votes.save(hardState);
     }
 
     /**
@@ -444,7 +376,7 @@ public final class Journal implements AutoCloseable {
      * @return false if too many fetches are queued; {@code done} is then never called
      */
     public boolean fetch(long first, long last, long bytesMax, Fetched done) {
-        return lanes().fetcher().fetch(new WalFetcher.Request(first, last, bytesMax, done));
+        return lanes().fetcher.fetch(new WalFetcher.Request(first, last, bytesMax, done));
     }
 
     /**
@@ -454,46 +386,12 @@ public final class Journal implements AutoCloseable {
      * the fsync of its last batch.
      */
     public boolean turn(Lane lane) {
-        Lanes all = lanes();
-        return switch (lane) {
-            case APPEND -> all.appender().doWork();
-            case VOTE -> all.votes().doWork(all.appender().durableOrdinal());
-            case PREPARE -> prepare(all) || maintain(all);
-            case FETCH -> all.fetcher().doWork();
-        };
-    }
-
-    /** Writes and deletes repaired copies, and scrubs the log when there is nothing else to do. */
-    private boolean maintain(Lanes all) {
-        if (all.latch().hasFailed()) {
-            return false;
-        }
-        try {
-            return opened.repairs()
-                            .doWork(opened.entryIndex().firstIndex(), all.nanoTime().getAsLong())
-                    || all.scrubber().doWork();
-        } catch (IOException failure) {
-            all.latch().fail("writing or deleting repaired entries failed", failure);
-            return false;
-        }
-    }
-
-    private static boolean prepare(Lanes all) {
-        WalAppender appender = all.appender();
-        if (all.preallocator().doWork(appender.durableOrdinal())) {
-            return true;
-        }
-        boolean worked =
-                all.compactor().doWork(appender.durableOrdinal(), appender.persistedWrite());
-        if (worked) {
-            all.preallocator().retryNow();
-        }
-        return worked;
+        return lanes().turn(lane);
     }
 
     /** The disk bytes that the log uses, without preallocated space. */
     public long bytes() {
-        return opened.boundaries().bytes() + lanes().appender().activeBytes();
+        return opened.boundaries().bytes() + lanes().appender.activeBytes();
     }
 
     /**
@@ -502,7 +400,7 @@ public final class Journal implements AutoCloseable {
      * backoff of up to 4 s, so drive that lane about once a second while this is true.
      */
     public boolean isDiskFull() {
-        return lanes().preallocator().isDiskFull();
+        return lanes().preallocator.isDiskFull();
     }
 
     /**
@@ -515,7 +413,7 @@ public final class Journal implements AutoCloseable {
 
     /** {@link Disk#usableBytes} as of the last turn of {@link Lane#PREPARE}. */
     public long usableBytes() {
-        return lanes().preallocator().usableBytes();
+        return lanes().preallocator.usableBytes();
     }
 
     /** The size of a new segment file in bytes. */
@@ -535,8 +433,8 @@ public final class Journal implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (disk) {
-            if (lanes != null && lanes.appender().isUnproven()) {
-                opened.identity().writeWatermark(lanes.appender().durableOrdinal());
+            if (lanes != null && lanes.appender.isUnproven()) {
+                opened.identity().writeWatermark(lanes.appender.durableOrdinal());
             }
         }
     }

@@ -6,9 +6,8 @@ import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
-import io.jangada.node.internal.disk.StorageId;
-import io.jangada.node.internal.recovery.ReadResult;
 import io.jangada.node.internal.recovery.RecoveryReader;
+import io.jangada.node.internal.recovery.RecoverySource;
 import io.jangada.node.internal.snapshotfile.SnapshotFiles;
 import io.jangada.node.internal.wal.ForcedClusterRecord;
 import io.jangada.node.internal.wal.IdentityFile;
@@ -69,7 +68,7 @@ public final class Recovery {
      *     and reported as suspect
      */
     public static Opening open(Disk disk, Identity expected, boolean alone, Limits limits) {
-        return run(disk, new Recovery(disk, expected, alone, limits, null, null));
+        return new Recovery(disk, expected, alone, limits, null, null).run();
     }
 
     /**
@@ -86,7 +85,7 @@ public final class Recovery {
             boolean alone,
             Limits limits,
             Supplier<? extends MachinePosition> openMachine) {
-        return run(disk, new Recovery(disk, expected, alone, limits, null, openMachine));
+        return new Recovery(disk, expected, alone, limits, null, openMachine).run();
     }
 
     /**
@@ -102,7 +101,7 @@ public final class Recovery {
      */
     public static Opening forceNewCluster(
             Disk disk, Identity expected, NewCluster newCluster, Limits limits) {
-        return run(disk, new Recovery(disk, expected, true, limits, newCluster, null));
+        return new Recovery(disk, expected, true, limits, newCluster, null).run();
     }
 
     /**
@@ -118,7 +117,7 @@ public final class Recovery {
             NewCluster newCluster,
             Limits limits,
             Supplier<? extends MachinePosition> openMachine) {
-        return run(disk, new Recovery(disk, expected, true, limits, newCluster, openMachine));
+        return new Recovery(disk, expected, true, limits, newCluster, openMachine).run();
     }
 
     /**
@@ -145,16 +144,12 @@ public final class Recovery {
         }
     }
 
-    private static Opening run(Disk disk, Recovery recovery) {
+    private Opening run() {
         String reason;
         try {
-            return recovery.open();
-        } catch (RecoveryException refused) {
+            return open();
+        } catch (RecoveryException | MetadataBlock.NewerFormatException | Disk.InUse refused) {
             reason = String.valueOf(refused.getMessage());
-        } catch (MetadataBlock.NewerFormatException newer) {
-            reason = String.valueOf(newer.getMessage());
-        } catch (Disk.InUse held) {
-            reason = String.valueOf(held.getMessage());
         } catch (Disk.NoSpace full) {
             reason = "the disk is full: " + full.getMessage();
         } catch (IOException failure) {
@@ -191,8 +186,7 @@ public final class Recovery {
         boolean forcingNewCluster = mustForceNewCluster(identity.content());
         if (!files.contains(VoteFile.FILE) && identity.content().identity().bootEpoch() == 0) {
             VoteFile.Content none = new VoteFile.Content(HardState.INITIAL, 0);
-            StorageId storageId = identity.content().storageId();
-            DualCopyFile.create(disk, VoteFile.FILE, VoteFile.toContents(storageId, 1, none));
+            DualCopyFile.create(disk, VoteFile.FILE, none.toBlock(reader.storageId(), 1));
             reader.setFiles(disk.list());
         }
         reader.readVote();
@@ -203,14 +197,10 @@ public final class Recovery {
         reader.requireOwnMachine(alone && !forcingNewCluster);
         reader.readJournal(alone, forcingNewCluster);
         reader.requireNoRollback();
-        ReadResult found = reader.result(reader.chooseSource());
+        RecoverySource source = reader.chooseSource();
         disk.requireLock();
-        return new RecoveryWriter(
-                        disk, limits, identity, found, forcingNewCluster ? newCluster : null)
-                .recover(
-                        new RecoveryWriter.Vote(reader.voteBlock(), reader.vote().hardState()),
-                        reader.identityBlock().copy(),
-                        findings);
+        NewCluster forced = forcingNewCluster ? newCluster : null;
+        return new RecoveryWriter(disk, limits, reader, source, forced).recover(findings);
     }
 
     private MachinePosition openMachine(Supplier<? extends MachinePosition> open) {

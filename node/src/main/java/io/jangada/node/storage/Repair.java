@@ -5,7 +5,6 @@ import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
-import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.recovery.LostRecordScanner;
 import io.jangada.node.internal.recovery.RecoveryReader;
 import io.jangada.node.internal.recovery.WalSegmentScan;
@@ -15,7 +14,6 @@ import io.jangada.node.internal.wal.WalBase;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordIdentifier;
 import io.jangada.raft.Check;
-import io.jangada.raft.Entries;
 import io.jangada.raft.HardState;
 
 import org.jspecify.annotations.Nullable;
@@ -141,7 +139,7 @@ public final class Repair {
             if (!voteLost && reader.voteBlock().sequence() < reader.replay().voteSequence()) {
                 voteLost = fails(reader::requireNoRollback);
             } else {
-                boolean unused = fails(reader::requireNoRollback);
+                fails(reader::requireNoRollback);
             }
             snapshotLost = fails(reader::chooseSource);
             return plan();
@@ -164,7 +162,7 @@ public final class Repair {
 
     private Plan plan() throws IOException, RecoveryException {
         Manifest newest = reader.snapshotInventory().newest();
-        long kept = snapshotLost ? 0 : reader.replay().log().last();
+        long kept = snapshotLost ? 0 : reader.log().lastIndex();
         kept = newest == null ? kept : Math.max(kept, newest.index());
         kept = machine == null ? kept : Math.max(kept, machine.index());
         List<String> aside = new ArrayList<>(discardedSegments());
@@ -173,7 +171,7 @@ public final class Repair {
             aside.addFirst(last.segment.file);
         }
         LostRecordScanner lostRecords = LostRecordScanner.of(disk, aside, reader, !logCorrupt);
-        long seen = Math.max(reader.replay().log().last(), lostRecords.lastIndex());
+        long seen = Math.max(reader.log().lastIndex(), lostRecords.lastIndex());
         return new Plan(damages, impossible(newest), kept, seen, aside);
     }
 
@@ -184,7 +182,7 @@ public final class Repair {
         }
         return snapshotLost && newest == null
                 ? "there is no intact snapshot, and the log starts after index "
-                        + (reader.replay().log().first() - 1)
+                        + reader.log().base()
                 : null;
     }
 
@@ -300,29 +298,22 @@ public final class Repair {
     }
 
     private void rewriteVote(String prefix, long lastKeptOrdinal) throws IOException {
-        StorageId storageId = reader.identity().content().storageId();
-        long seen = reader.replay().voteSequence();
         if (!voteLost) {
-            MetadataBlock block = reader.voteBlock();
             VoteFile.Content vote = reader.vote();
-            VoteFile.Content content =
-                    new VoteFile.Content(
-                            vote.hardState(), lowerWatermark(vote.watermark(), lastKeptOrdinal));
-            DualCopyFile.Contents text =
-                    VoteFile.toContents(storageId, block.sequence() + 1, content);
-            DualCopyFile.rewrite(disk, VoteFile.FILE, 1 - block.copy(), text);
+            long watermark = lowerWatermark(vote.watermark(), lastKeptOrdinal);
+            new VoteFile.Content(vote.hardState(), watermark).replace(disk, reader.voteBlock());
             return;
         }
         if (files.contains(VoteFile.FILE)) {
             copy(VoteFile.FILE, prefix + VoteFile.FILE);
         }
-        Entries log = reader.replay().log();
         Manifest newest = reader.snapshotInventory().newest();
-        long term = log.isEmpty() ? reader.replay().prevTerm() : log.term(log.last());
+        long term = reader.log().lastTerm();
         term = machine == null ? term : Math.max(term, machine.term());
         long later = 1 + Math.max(term, newest == null ? 0 : newest.term());
         VoteFile.Content content = new VoteFile.Content(new HardState(later, null), 0);
-        DualCopyFile.create(disk, VoteFile.FILE, VoteFile.toContents(storageId, seen + 1, content));
+        long sequence = reader.replay().voteSequence() + 1;
+        DualCopyFile.create(disk, VoteFile.FILE, content.toBlock(reader.storageId(), sequence));
     }
 
     /** Lowers a durability watermark to the last record that is kept. */
@@ -332,14 +323,7 @@ public final class Repair {
 
     private void rewriteIdentity(long lastKeptOrdinal, boolean empty) throws IOException {
         IdentityFile.Content old = reader.identity().content();
-        Identity identity = old.identity();
-        Identity next =
-                new Identity(
-                        identity.clusterId(),
-                        identity.memberId(),
-                        identity.incarnation(),
-                        Math.max(identity.bootEpoch(), reader.replay().bootEpoch()),
-                        identity.initialCluster());
+        long bootEpoch = Math.max(old.identity().bootEpoch(), reader.replay().bootEpoch());
         boolean truncated = logCorrupt || snapshotLost;
         WalBase base = old.base();
         if (snapshotLost) {
@@ -347,13 +331,10 @@ public final class Repair {
         } else if (truncated && empty && base != null) {
             base = new WalBase(0, base.index(), base.term(), base.position(), base.voteSequence());
         }
+        long lastSegment = truncated ? 0 : old.lastSegment();
+        long watermark = lowerWatermark(old.watermark(), lastKeptOrdinal);
         IdentityFile.Content content =
-                new IdentityFile.Content(
-                        next,
-                        truncated ? 0 : old.lastSegment(),
-                        lowerWatermark(old.watermark(), lastKeptOrdinal),
-                        base,
-                        old.forcedCluster());
+                old.withBootEpoch(bootEpoch).withLog(lastSegment, watermark, base);
         reader.identity().write(content, 1 - reader.identityBlock().copy());
     }
 }

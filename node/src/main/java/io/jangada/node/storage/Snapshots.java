@@ -1,10 +1,9 @@
 package io.jangada.node.storage;
 
-import io.jangada.node.internal.disk.FailStopLatch;
-import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.snapshotfile.SnapshotDraft;
 import io.jangada.node.internal.snapshotfile.SnapshotFiles;
 import io.jangada.node.internal.snapshotfile.SnapshotInventory;
+import io.jangada.node.internal.wal.WalContext;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -14,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.function.LongSupplier;
 
 /**
  * The snapshot store of a member, in the directory of its journal. Owned by one thread. Each call
@@ -32,28 +30,14 @@ public final class Snapshots {
     /** An old snapshot is not deleted until this long after its last read. */
     static final long READ_GRACE_NANOS = 10_000_000_000L;
 
-    private final Disk disk;
-    private final StorageId storageId;
-    private final FailStopLatch latch;
-    private final LongSupplier nanoTime;
-    private final int chunkBytes;
+    private final WalContext wal;
     private final SnapshotInventory recovered;
     private final List<StoredSnapshot> stored = new ArrayList<>();
     private @Nullable SnapshotDraft draft;
 
-    Snapshots(
-            Disk disk,
-            StorageId storageId,
-            FailStopLatch latch,
-            LongSupplier nanoTime,
-            int chunkBytes,
-            SnapshotInventory recovered) {
-        this.disk = disk;
-        this.storageId = storageId;
-        this.latch = latch;
-        this.nanoTime = nanoTime;
-        this.chunkBytes = chunkBytes;
-        this.recovered = recovered;
+    Snapshots(WalContext wal) {
+        this.wal = wal;
+        this.recovered = wal.opened().snapshots();
         for (Manifest manifest : recovered.complete) {
             stored.add(new StoredSnapshot(manifest, recovered.filesOf(manifest)));
         }
@@ -113,7 +97,7 @@ public final class Snapshots {
     }
 
     private Outcome guarded(Work work) {
-        if (latch.hasFailed()) {
+        if (wal.hasFailed()) {
             return Outcome.FAILED;
         }
         try {
@@ -121,7 +105,7 @@ public final class Snapshots {
         } catch (Disk.NoSpace full) {
             return abort() == Outcome.FAILED ? Outcome.FAILED : Outcome.NO_SPACE;
         } catch (IOException failure) {
-            latch.fail("writing a snapshot failed", failure);
+            wal.fail("writing a snapshot failed", failure);
             return Outcome.FAILED;
         }
     }
@@ -176,8 +160,8 @@ public final class Snapshots {
         }
         return guarded(() -> {
             discardIncomplete(null);
-            draft = new SnapshotDraft(disk, storageId, files, members, chunkBytes);
-            disk.create(draft.files.partialFile(), 0);
+            draft = new SnapshotDraft(wal.disk(), wal.storageId(), files, members, chunkBytes());
+            wal.disk().create(draft.files.partialFile(), 0);
             return Outcome.DONE;
         });
     }
@@ -203,18 +187,19 @@ public final class Snapshots {
             return Outcome.BAD;
         }
         return guarded(() -> {
-            if (draft != null && draft.isReceived() && manifest.equals(draft.manifest)) {
+            if (draft != null && draft.isReceived() && manifest.equals(draft.manifest())) {
                 return draft.phase == SnapshotDraft.Phase.WRITING ? Outcome.DONE : Outcome.MORE;
             }
-            SnapshotFiles files = new SnapshotFiles(manifest.index(), manifest.term());
+            SnapshotFiles files = new SnapshotFiles(manifest);
             boolean own = draft != null && draft.files.equals(files);
             discardIncomplete(own ? null : files);
-            boolean resume = disk.list().contains(files.partialFile());
+            boolean resume = wal.disk().list().contains(files.partialFile());
             if (!resume) {
-                disk.create(files.partialFile(), 0);
+                wal.disk().create(files.partialFile(), 0);
             }
-            disk.forceDirectory(); // fsynced chunks survive a crash only if the file name does
-            draft = new SnapshotDraft(disk, storageId, manifest, resume);
+            wal.disk()
+                    .forceDirectory(); // fsynced chunks survive a crash only if the file name does
+            draft = new SnapshotDraft(wal.disk(), wal.storageId(), manifest, resume);
             return resume ? Outcome.MORE : Outcome.DONE;
         });
     }
@@ -225,8 +210,7 @@ public final class Snapshots {
      */
     public Outcome put(int number, Bytes contents) {
         return guarded(() -> {
-            SnapshotDraft open = requireDraft(true);
-            boolean good = open.put(manifestOf(open), number, contents);
+            boolean good = requireDraft(true).put(number, contents);
             return good ? Outcome.DONE : Outcome.BAD;
         });
     }
@@ -237,13 +221,13 @@ public final class Snapshots {
     public int missing(int from) {
         SnapshotDraft open = requireDraft(true);
         int next = open.presentChunks.nextClearBit(from);
-        return next < manifestOf(open).chunks() ? next : -1;
+        return next < open.manifest().chunks() ? next : -1;
     }
 
     /** How many bytes of the snapshot being received are on disk, counting whole chunks. */
     public long received() {
         SnapshotDraft open = requireDraft(true);
-        Manifest expected = manifestOf(open);
+        Manifest expected = open.manifest();
         return Math.min(
                 expected.bytes(), (long) open.presentChunks.cardinality() * expected.chunkBytes());
     }
@@ -258,7 +242,7 @@ public final class Snapshots {
             if (open == null || open.phase != SnapshotDraft.Phase.WRITING) {
                 throw new IllegalStateException("no snapshot is being written or received");
             }
-            if (open.isReceived() && open.presentChunks.cardinality() < manifestOf(open).chunks()) {
+            if (open.isReceived() && open.presentChunks.cardinality() < open.manifest().chunks()) {
                 return Outcome.BAD;
             }
             open.finishWriting();
@@ -268,14 +252,14 @@ public final class Snapshots {
 
     /** Aborts the snapshot in progress and deletes its files. */
     public Outcome abort() {
-        if (latch.hasFailed()) {
+        if (wal.hasFailed()) {
             return Outcome.FAILED;
         }
         try {
             discardIncomplete(null);
             return Outcome.DONE;
         } catch (IOException failure) {
-            latch.fail("removing a snapshot failed", failure);
+            wal.fail("removing a snapshot failed", failure);
             return Outcome.FAILED;
         }
     }
@@ -285,19 +269,19 @@ public final class Snapshots {
         draft = null;
         recovered.deleteUnreached();
         boolean deleted = false;
-        for (String file : disk.list()) {
+        for (String file : wal.disk().list()) {
             SnapshotFiles data = SnapshotFiles.ofData(file);
             boolean part = data != null && (file.equals(data.partialFile()) || find(data) == null);
             boolean temporary =
                     SnapshotFiles.isSnapshotFile(file) && file.endsWith(SnapshotFiles.TMP_SUFFIX);
             boolean stays = spared != null && file.equals(spared.partialFile());
             if ((part || temporary) && !stays) {
-                disk.delete(file);
+                wal.disk().delete(file);
                 deleted = true;
             }
         }
         if (deleted) {
-            disk.forceDirectory();
+            wal.disk().forceDirectory();
         }
     }
 
@@ -314,17 +298,9 @@ public final class Snapshots {
         return open;
     }
 
-    private static Manifest manifestOf(SnapshotDraft draft) {
-        Manifest expected = draft.manifest;
-        if (expected == null) {
-            throw new IllegalStateException("the snapshot has no manifest until it is finished");
-        }
-        return expected;
-    }
-
     /** The chunk size of local snapshots in bytes, which is about the I/O of one call. */
     public int chunkBytes() {
-        return chunkBytes;
+        return wal.limits().chunkBytes();
     }
 
     /** Does one step of pending work; returns {@link Outcome#MORE} if it should be called again. */
@@ -334,9 +310,9 @@ public final class Snapshots {
             if (open == null || open.phase == SnapshotDraft.Phase.WRITING) {
                 return removeOneSuperseded(false);
             }
-            Manifest expected = manifestOf(open);
+            Manifest expected = open.manifest();
             boolean publishes = open.phase == SnapshotDraft.Phase.PUBLISHING;
-            if (!open.doWork(expected)) {
+            if (!open.doWork()) {
                 return Outcome.MORE;
             }
             if (publishes) {
@@ -348,8 +324,8 @@ public final class Snapshots {
                 fresh.verifiedChunks.set(0, expected.chunks());
                 stored.add(fresh);
                 if (replaced != null && !replaced.files.equals(open.files)) {
-                    disk.delete(replaced.files.dataFile());
-                    disk.forceDirectory();
+                    wal.disk().delete(replaced.files.dataFile());
+                    wal.disk().forceDirectory();
                 }
             }
             return publishes ? Outcome.MORE : Outcome.DONE;
@@ -380,9 +356,9 @@ public final class Snapshots {
             if (evenIfRead || snapshot.corrupt || !isBeingRead(snapshot)) {
                 stored.remove(snapshot);
                 if (snapshot.corrupt) {
-                    snapshot.files.setAside(disk);
+                    snapshot.files.setAside(wal.disk());
                 } else {
-                    snapshot.files.delete(disk);
+                    snapshot.files.delete(wal.disk());
                 }
                 return Outcome.MORE;
             }
@@ -398,13 +374,13 @@ public final class Snapshots {
         for (StoredSnapshot snapshot : stored) {
             if (snapshot.manifest.index() == index) {
                 snapshot.read = true;
-                snapshot.lastReadNanos = nanoTime.getAsLong();
+                snapshot.lastReadNanos = wal.now();
             }
         }
     }
 
     private boolean isBeingRead(StoredSnapshot snapshot) {
-        return snapshot.read && nanoTime.getAsLong() - snapshot.lastReadNanos < READ_GRACE_NANOS;
+        return snapshot.read && wal.now() - snapshot.lastReadNanos < READ_GRACE_NANOS;
     }
 
     /**
@@ -421,9 +397,10 @@ public final class Snapshots {
             return new Chunk.Damaged(where);
         }
         snapshot.read = true;
-        snapshot.lastReadNanos = nanoTime.getAsLong();
+        snapshot.lastReadNanos = wal.now();
         ByteBuffer contents =
-                snapshot.files.readVerifiedChunk(disk, storageId, snapshot.manifest, number);
+                snapshot.files.readVerifiedChunk(
+                        wal.disk(), wal.storageId(), snapshot.manifest, number);
         if (contents == null) {
             snapshot.corrupt = true;
             return new Chunk.Damaged(where);

@@ -11,7 +11,6 @@ import io.jangada.node.internal.recovery.WalSegmentScan;
 import io.jangada.node.internal.wal.RepairFiles;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordIdentifier;
-import io.jangada.node.internal.wal.WalSegment;
 import io.jangada.node.storage.JournalHarness.Model;
 import io.jangada.node.storage.JournalHarness.ModelEntry;
 import io.jangada.raft.Bytes;
@@ -66,8 +65,7 @@ final class DamagedLogTest {
                 if (number == null) {
                     continue;
                 }
-                WalSegment segment = WalSegmentScan.readHeader(disk, number, STORAGE_ID);
-                WalSegmentScan scan = WalSegmentScan.read(disk, segment, STORAGE_ID, 1);
+                WalSegmentScan scan = WalSegmentScan.read(disk, file, number, STORAGE_ID, 1);
                 for (WalSegmentScan.ScannedRecord found : scan.records.reversed()) {
                     if (found.header().type().isEntry() && found.header().index() == index) {
                         return new Location(

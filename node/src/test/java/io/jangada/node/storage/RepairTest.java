@@ -14,7 +14,6 @@ import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.recovery.WalSegmentScan;
 import io.jangada.node.internal.wal.VoteFile;
-import io.jangada.node.internal.wal.WalSegment;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -174,9 +173,8 @@ final class RepairTest {
                                 JournalHarness.IDENTITY.clusterId(),
                                 JournalHarness.IDENTITY.incarnation(),
                                 0);
-                WalSegment segment = WalSegmentScan.readHeader(disk, number, origin);
                 for (WalSegmentScan.ScannedRecord found :
-                        WalSegmentScan.read(disk, segment, origin, 1).records) {
+                        WalSegmentScan.read(disk, file, number, origin, 1).records) {
                     if (found.header().index() == index && found.header().type().isEntry()) {
                         disk.bytes(file)[found.header().payloadOffset()] ^= 1;
                         return;
@@ -339,9 +337,8 @@ final class RepairTest {
                         0);
         try {
             Long number = FileLayout.segmentNumber(file);
-            WalSegment segment =
-                    WalSegmentScan.readHeader(disk, number == null ? 0 : number, origin);
-            WalSegmentScan scan = WalSegmentScan.read(disk, segment, origin, 1);
+            WalSegmentScan scan =
+                    WalSegmentScan.read(disk, file, number == null ? 0 : number, origin, 1);
             scan.records.stream()
                     .filter(found -> found.header().index() == index)
                     .forEach(found -> disk.bytes(file)[found.header().offset() + 3] ^= 1);
@@ -395,9 +392,9 @@ final class RepairTest {
                         0);
         try {
             Long number = FileLayout.segmentNumber(file);
-            WalSegment segment =
-                    WalSegmentScan.readHeader(disk, number == null ? 0 : number, origin);
-            return WalSegmentScan.read(disk, segment, origin, 1).records.stream()
+            return WalSegmentScan.read(disk, file, number == null ? 0 : number, origin, 1)
+                    .records
+                    .stream()
                     .filter(found -> found.header().type().isEntry())
                     .mapToLong(found -> found.header().index())
                     .max()

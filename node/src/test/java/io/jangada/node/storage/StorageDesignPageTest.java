@@ -26,9 +26,9 @@ import java.util.List;
 final class StorageDesignPageTest {
     @Test
     void documentedMagicsKindsAndVersionsMatchEncoding() throws IOException {
-        ByteBuffer logRecord = ByteBuffer.allocate(WalRecordHeader.BYTES);
+        ByteBuffer logRecord = ByteBuffer.allocate(WalRecordHeader.recordBytes(0));
         WalRecordHeader header = new WalRecordHeader(0, WalRecordType.COMMAND, 0, 1, 1, 0, 0, 0, 0);
-        int _ = WalRecordHeader.write(logRecord, 0, header, new StorageId(1, 1, 0), 1);
+        header.write(logRecord, Bytes.EMPTY, new StorageId(1, 1, 0), 1);
         ByteBuffer manifest =
                 ByteBuffer.wrap(
                         ManifestCodec.encode(
@@ -75,8 +75,14 @@ final class StorageDesignPageTest {
 
     private static List<String> blockRow(String name, MetadataBlock.Kind kind) {
         ByteBuffer block =
-                new MetadataBlock(kind, kind.newestVersion, 0, 1, 1, 1, ByteBuffer.allocate(0))
-                        .encode();
+                new MetadataBlock(
+                                kind,
+                                kind.newestVersion,
+                                0,
+                                new StorageId(1, 1, 0),
+                                1,
+                                ByteBuffer.allocate(0))
+                        .encode(0);
         return List.of(name, magic(block), "" + block.getShort(6), "" + block.getShort(4));
     }
 
@@ -85,7 +91,7 @@ final class StorageDesignPageTest {
     }
 
     private static String format(IdentityFile.Content content) {
-        return "" + content.toContents(1).version();
+        return "" + content.toBlock(1).version();
     }
 
     /**

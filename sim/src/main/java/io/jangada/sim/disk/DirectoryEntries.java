@@ -5,10 +5,10 @@ import org.jspecify.annotations.Nullable;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -70,32 +70,24 @@ final class DirectoryEntries {
         durable.putAll(current);
     }
 
-    /** Returns every file that has a name or may have one after a power cut, in a fixed order. */
-    List<Inode> inodes() {
-        return List.copyOf(numbered().keySet());
-    }
-
     /**
-     * Numbers the files in that fixed order. Changes no state, so several threads can copy a
-     * directory at once.
+     * Returns every file that has a name or may have one after a power cut, in a fixed order.
+     * Changes no state, so several threads can copy a directory at once.
      */
-    private SequencedMap<Inode, Integer> numbered() {
-        SequencedMap<Inode, Integer> found = new LinkedHashMap<>();
-        durable.values().forEach(inode -> found.putIfAbsent(inode, found.size()));
+    Set<Inode> inodes() {
+        Set<Inode> found = new LinkedHashSet<>(durable.values());
         for (EntryChange change : changes) {
             if (change.inode != null) {
-                found.putIfAbsent(change.inode, found.size());
+                found.add(change.inode);
             }
         }
-        current.values().forEach(inode -> found.putIfAbsent(inode, found.size()));
+        found.addAll(current.values());
         return found;
     }
 
     DirectoryEntries copy() {
-        Map<Inode, Integer> originals = numbered();
-        List<Inode> copies = originals.keySet().stream().map(Inode::copy).toList();
-        UnaryOperator<Inode> copyOf =
-                inode -> copies.get(Objects.requireNonNull(originals.get(inode)));
+        Map<Inode, Inode> copies = new LinkedHashMap<>();
+        UnaryOperator<Inode> copyOf = inode -> copies.computeIfAbsent(inode, Inode::copy);
         DirectoryEntries copy = new DirectoryEntries();
         current.forEach((name, inode) -> copy.current.put(name, copyOf.apply(inode)));
         durable.forEach((name, inode) -> copy.durable.put(name, copyOf.apply(inode)));

@@ -34,7 +34,7 @@ final class BlockDamageScenarios {
     private static Ending randomBlock(Choice choice, boolean unreadable) {
         ThreeMemberCluster cluster = ThreeMemberCluster.start(choice);
         cluster.write(2 + choice.below(6));
-        ScriptedHost victim = cluster.hosts().get(choice.below(ThreeMemberCluster.SIZE));
+        ScriptedHost victim = cluster.anyHost(choice);
         switch (choice.below(3)) {
             case 0 -> victim.stop();
             case 1 -> victim.crash();
@@ -63,7 +63,7 @@ final class BlockDamageScenarios {
     private static Ending silentWrite(Choice choice, SimDisk.Fault fault) {
         ThreeMemberCluster cluster = ThreeMemberCluster.start(choice);
         cluster.write(1 + choice.below(8));
-        ScriptedHost victim = cluster.hosts().get(choice.below(ThreeMemberCluster.SIZE));
+        ScriptedHost victim = cluster.anyHost(choice);
         int writes = 1 + choice.below(3);
         victim.failLogWrites(
                 List.of(
@@ -93,7 +93,6 @@ final class BlockDamageScenarios {
             cluster.write(1);
             return Ending.NEEDS_OPERATOR;
         }
-        cluster.requireRecovered();
-        return Ending.RECOVERED;
+        return cluster.requireRecovered();
     }
 }

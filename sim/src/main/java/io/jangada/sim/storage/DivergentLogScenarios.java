@@ -79,8 +79,7 @@ final class DivergentLogScenarios {
         lagging.start();
         cluster.runFor(4_000);
         cluster.startAll();
-        cluster.requireRecovered();
-        return Ending.RECOVERED;
+        return cluster.requireRecovered();
     }
 
     private static Ending otherTerm(Choice choice) {
@@ -90,21 +89,19 @@ final class DivergentLogScenarios {
         former.damageEntry(cluster.committed() + 1);
         cluster.write(2);
         former.start();
-        cluster.requireRecovered();
-        return Ending.RECOVERED;
+        return cluster.requireRecovered();
     }
 
     private static Ending compacted(Choice choice) {
         ThreeMemberCluster cluster = ThreeMemberCluster.start(choice);
         cluster.write(8);
-        ScriptedHost victim = cluster.hosts().get(choice.below(ThreeMemberCluster.SIZE));
+        ScriptedHost victim = cluster.anyHost(choice);
         cluster.snapshot(cluster.after(victim, 1));
         cluster.snapshot(cluster.after(victim, 2));
         victim.stop();
         victim.damageEntry(choice.between(1, cluster.committed()));
         victim.start();
-        cluster.requireRecovered();
-        return Ending.RECOVERED;
+        return cluster.requireRecovered();
     }
 
     /** Without repair messages, only a leader with an intact log can help. */
@@ -114,12 +111,9 @@ final class DivergentLogScenarios {
                         choice, ThreeMemberCluster.SMALL_SEGMENTS, ClusterVersion.INITIAL);
         cluster.write(8);
         cluster.stopAll();
-        cluster.hosts()
-                .get(choice.below(ThreeMemberCluster.SIZE))
-                .damageRecords(record -> record.isEntry() && choice.happens(0.3));
+        cluster.anyHost(choice).damageRecords(record -> record.isEntry() && choice.happens(0.3));
         cluster.startAll();
-        cluster.requireRecovered();
-        return Ending.RECOVERED;
+        return cluster.requireRecovered();
     }
 
     private static Ending randomState(Choice choice) {
@@ -140,7 +134,7 @@ final class DivergentLogScenarios {
         lost.removeAll(intact);
         lost.removeIf(entry -> !entry.equals(cluster.committedEntry(entry.index())));
         if (choice.happens(0.3)) {
-            ScriptedHost late = cluster.hosts().get(choice.below(ThreeMemberCluster.SIZE));
+            ScriptedHost late = cluster.anyHost(choice);
             cluster.after(late, 1).start();
             cluster.after(late, 2).start();
             cluster.runFor(1_000);
@@ -150,8 +144,7 @@ final class DivergentLogScenarios {
             cluster.requireStopsNaming(lost);
             return Ending.UNAVAILABLE;
         }
-        cluster.requireRecovered();
-        return Ending.RECOVERED;
+        return cluster.requireRecovered();
     }
 
     /** Writes in several terms, each time without one member, and stops all members. */
@@ -162,7 +155,7 @@ final class DivergentLogScenarios {
             if (choice.happens(0.4)) {
                 cluster.stopLeaderWithUncommittedEntry();
             } else {
-                cluster.hosts().get(choice.below(ThreeMemberCluster.SIZE)).stop();
+                cluster.anyHost(choice).stop();
             }
             cluster.write(1 + choice.below(2));
         }

@@ -49,8 +49,7 @@ final class HelicalDamageScenarios {
     private static Ending stopped(Choice choice) {
         ThreeMemberCluster cluster = damagedCluster(choice);
         cluster.startAll();
-        cluster.requireRecovered();
-        return Ending.RECOVERED;
+        return cluster.requireRecovered();
     }
 
     private static Ending running(Choice choice) {
@@ -59,14 +58,13 @@ final class HelicalDamageScenarios {
         damageAll(cluster, choice);
         cluster.write(1);
         cluster.awaitScrub();
-        cluster.requireRecovered();
-        return Ending.RECOVERED;
+        return cluster.requireRecovered();
     }
 
     private static Ending interrupted(Choice choice) {
         ThreeMemberCluster cluster = damagedCluster(choice);
         for (int round = 0; round < 3; round++) {
-            cluster.hosts().forEach(host -> host.cutPowerAfter(choice.below(40)));
+            cluster.hosts().forEach(host -> host.power.cutAfter(choice.below(40)));
             cluster.startAll();
             cluster.runFor(choice.below(30));
             cluster.hosts().stream()
@@ -75,9 +73,8 @@ final class HelicalDamageScenarios {
         }
         cluster.startAll();
         cluster.runFor(300);
-        cluster.hosts().forEach(host -> host.cutPowerAfter(-1));
-        cluster.requireRecovered();
-        return Ending.RECOVERED;
+        cluster.hosts().forEach(host -> host.power.cutAfter(-1));
+        return cluster.requireRecovered();
     }
 
     /** The configurations add learners that never run. */
@@ -97,7 +94,6 @@ final class HelicalDamageScenarios {
         cluster.stopAll();
         damageAll(cluster, choice);
         cluster.startAll();
-        cluster.requireRecovered();
-        return Ending.RECOVERED;
+        return cluster.requireRecovered();
     }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.function.Function;
 
 /** Scoreboard rows 3 to 8: scripts that damage the disks of a {@link ThreeMemberCluster}. */
 public final class RepairRow extends ScoreboardRow {
@@ -28,14 +29,8 @@ public final class RepairRow extends ScoreboardRow {
         }
     }
 
-    /** Runs one case, or throws {@link CaseFailure}. */
-    @FunctionalInterface
-    interface Script {
-        Ending run(Choice choice);
-    }
-
-    /** A script, and the number of seeds that it runs with. */
-    record Scenario(String name, int cases, Script script) {}
+    /** A script, which may throw {@link CaseFailure}, and the number of seeds that it runs with. */
+    record Scenario(String name, int cases, Function<Choice, Ending> script) {}
 
     private final List<Scenario> scenarios;
 
@@ -105,7 +100,7 @@ public final class RepairRow extends ScoreboardRow {
     private static void runCase(Scenario scenario, long seed, RowTally tally) {
         tally.count(CASES);
         try {
-            Ending ending = scenario.script.run(KeyedRandom.of(seed, scenario.name, 0));
+            Ending ending = scenario.script.apply(KeyedRandom.of(seed, scenario.name, 0));
             tally.count(scenario.name + ": " + ending.label);
             tally.count(ending.label);
             tally.count(CORRECT, ending == Ending.NEEDS_OPERATOR ? 0 : 1);
@@ -131,8 +126,6 @@ public final class RepairRow extends ScoreboardRow {
                 endings.add("%,d %s".formatted(counts.get(ending.label), ending.label));
             }
         }
-        return "%,d of %,d correct: %s"
-                .formatted(
-                        counts.getOrDefault(CORRECT, 0L), counts.getOrDefault(CASES, 0L), endings);
+        return format(counts, "%,d of %,d correct: ", CORRECT, CASES) + endings;
     }
 }

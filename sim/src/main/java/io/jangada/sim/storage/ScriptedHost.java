@@ -57,6 +57,9 @@ final class ScriptedHost {
     final ServerId id;
     final SimDisk disk;
 
+    /** After a power cut by this timer, the member restarts at once. */
+    final PowerCutTimer power = new PowerCutTimer(this::nextFault);
+
     /** Whether the network drops all frames from and to this host. */
     boolean isolated;
 
@@ -73,17 +76,7 @@ final class ScriptedHost {
     private CommandListMachine machine;
     private @Nullable CompletableFuture<ReadOutcome> read;
     private long readIssuedNanos;
-    private int changesUntilPowerCut = -1;
     private final ArrayDeque<SimDisk.Fault> logWriteFaults = new ArrayDeque<>();
-
-    /** Thrown out of the disk operation before which the power fails. */
-    private static final class PowerCut extends Error {
-        private static final long serialVersionUID = 1;
-
-        PowerCut() {
-            super("simulated power cut", null, false, false);
-        }
-    }
 
     ScriptedHost(ThreeMemberCluster cluster, ServerId id, InvariantOracle oracle, Choice choice) {
         this.cluster = cluster;
@@ -91,15 +84,10 @@ final class ScriptedHost {
         this.oracle = oracle;
         this.choice = choice;
         this.machine = new CommandListMachine(oracle, id);
-        this.disk = new SimDisk(this::nextFault, SimDisk.Later.AT_ONCE, choice);
+        this.disk = new SimDisk(power, SimDisk.Later.AT_ONCE, choice);
     }
 
     private SimDisk.Fault nextFault(SimDisk.Kind kind, String file) {
-        boolean changes =
-                kind != SimDisk.Kind.READ && kind != SimDisk.Kind.SIZE && kind != SimDisk.Kind.LIST;
-        if (changes && changesUntilPowerCut >= 0 && changesUntilPowerCut-- == 0) {
-            throw new PowerCut();
-        }
         boolean writesLog =
                 kind == SimDisk.Kind.WRITE && file.startsWith(StoredRecord.SEGMENT_PREFIX);
         return writesLog && !logWriteFaults.isEmpty()
@@ -110,11 +98,6 @@ final class ScriptedHost {
     /** Injects these faults into the next writes to the log, one each. */
     void failLogWrites(List<SimDisk.Fault> faults) {
         logWriteFaults.addAll(faults);
-    }
-
-    /** Cuts the power after this many changes to the disk, and restarts at once; -1 for never. */
-    void cutPowerAfter(int changes) {
-        changesUntilPowerCut = changes;
     }
 
     boolean isUp() {
@@ -151,7 +134,7 @@ final class ScriptedHost {
                     disk.killed();
                 }
             }
-        } catch (PowerCut cut) {
+        } catch (PowerCutTimer.PowerCut cut) {
             powerCut();
             start();
         }
@@ -168,7 +151,7 @@ final class ScriptedHost {
 
     private Opening open(SimDisk opened) {
         return Recovery.open(
-                opened, Identity.expected(7, id, id.value(), "three"), false, cluster.limits());
+                opened, Identity.expected(7, id, id.value(), "three"), false, cluster.limits);
     }
 
     private void run(Opening.Recovered storage) {
@@ -189,7 +172,7 @@ final class ScriptedHost {
                         Member.Wakes.NONE,
                         new Member.Instruments(
                                 Member.Instruments.NONE.probes(), new OracleObserver()),
-                        cluster.versions());
+                        cluster.versions);
         started.setScrubPolicy(SCRUB);
         member = started;
         cluster.connect(this);
@@ -232,7 +215,7 @@ final class ScriptedHost {
                 crash();
             }
             return worked;
-        } catch (PowerCut cut) {
+        } catch (PowerCutTimer.PowerCut cut) {
             powerCut();
             start();
             return true;

@@ -54,19 +54,18 @@ final class SnapshotDamageScenarios {
         ThreeMemberCluster cluster = compactedCluster(choice);
         cluster.write(choice.below(4));
         cluster.stopAll();
-        ScriptedHost intact = cluster.hosts().get(choice.below(ThreeMemberCluster.SIZE));
+        ScriptedHost intact = cluster.anyHost(choice);
         for (int i = 1; i <= members; i++) {
             corruptSnapshot(cluster.after(intact, i), choice);
         }
         cluster.startAll();
-        cluster.requireRecovered();
-        return Ending.RECOVERED;
+        return cluster.requireRecovered();
     }
 
     /** The member with the only state cannot be elected, so one without a state must lead. */
     private static Ending intactMemberLags(Choice choice) {
         ThreeMemberCluster cluster = compactedCluster(choice);
-        ScriptedHost intact = cluster.hosts().get(choice.below(ThreeMemberCluster.SIZE));
+        ScriptedHost intact = cluster.anyHost(choice);
         intact.stop();
         cluster.write(1 + choice.below(4));
         cluster.stopAll();
@@ -76,15 +75,14 @@ final class SnapshotDamageScenarios {
         }
         cluster.runFor(choice.below(1_000));
         intact.start();
-        cluster.requireRecovered();
-        return Ending.RECOVERED;
+        return cluster.requireRecovered();
     }
 
     /** A running member verifies one chunk a second, and writes a new snapshot from its state. */
     private static Ending running(Choice choice) {
         ThreeMemberCluster cluster = compactedCluster(choice);
         cluster.write(1);
-        ScriptedHost intact = cluster.hosts().get(choice.below(ThreeMemberCluster.SIZE));
+        ScriptedHost intact = cluster.anyHost(choice);
         List<ScriptedHost> victims = List.of(cluster.after(intact, 1), cluster.after(intact, 2));
         victims.forEach(victim -> corruptSnapshot(victim, choice));
         cluster.require(
@@ -95,7 +93,6 @@ final class SnapshotDamageScenarios {
                                         victim.member().metrics().snapshotsWritten() > 1));
         cluster.stopAll();
         cluster.startAll();
-        cluster.requireRecovered();
-        return Ending.RECOVERED;
+        return cluster.requireRecovered();
     }
 }

@@ -13,6 +13,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.check.InvariantOracle;
 import io.jangada.sim.check.Violation;
+import io.jangada.sim.storage.RepairRow.Ending;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -48,8 +49,8 @@ final class ThreeMemberCluster {
             Pattern.compile("log entry (\\d+) of term (\\d+) is damaged \\(segment-");
 
     private final InvariantOracle oracle = new InvariantOracle(List.copyOf(MEMBERS.voters()));
-    private final Limits limits;
-    private final VersionSupport versions;
+    final Limits limits;
+    final VersionSupport versions;
     private final List<ScriptedHost> hosts = new ArrayList<>();
     private final ArrayDeque<Delivery> network = new ArrayDeque<>();
     private final List<String> acknowledged = new ArrayList<>();
@@ -92,20 +93,16 @@ final class ThreeMemberCluster {
         return cluster;
     }
 
-    Limits limits() {
-        return limits;
-    }
-
-    VersionSupport versions() {
-        return versions;
-    }
-
     long now() {
         return now;
     }
 
     List<ScriptedHost> hosts() {
         return hosts;
+    }
+
+    ScriptedHost anyHost(Choice choice) {
+        return hosts.get(choice.below(SIZE));
     }
 
     /** Returns the host {@code places} after {@code host}, in a ring. */
@@ -212,9 +209,9 @@ final class ThreeMemberCluster {
     }
 
     /** Requires that all members run, serve every write, and have an intact log on their disks. */
-    void requireRecovered() {
+    Ending requireRecovered() {
         hosts.forEach(this::requireServes);
-        hosts.forEach(host -> host.cutPowerAfter(-1));
+        hosts.forEach(host -> host.power.cutAfter(-1));
         for (ScriptedHost host : hosts) {
             require(
                     host.id + " has repaired its log",
@@ -228,6 +225,7 @@ final class ThreeMemberCluster {
                         "R6", host.id + " has not repaired its disk: " + found.warnings());
             }
         }
+        return Ending.RECOVERED;
     }
 
     /** Waits until each running member has read its whole log, as it is now, at least once. */
@@ -295,7 +293,7 @@ final class ThreeMemberCluster {
     }
 
     void runFor(int milliseconds) {
-        boolean unused = runUntil(() -> false, milliseconds);
+        runUntil(() -> false, milliseconds);
     }
 
     private boolean runUntil(BooleanSupplier condition, int milliseconds) {

@@ -43,7 +43,7 @@ final class VoteDamageScenarios {
     private static Ending run(Choice choice, CopyState first, CopyState second) {
         ThreeMemberCluster cluster = ThreeMemberCluster.start(choice);
         cluster.write(1);
-        ScriptedHost victim = cluster.hosts().get(choice.below(ThreeMemberCluster.SIZE));
+        ScriptedHost victim = cluster.anyHost(choice);
         byte[] outdated = victim.disk.contents(FILE);
         cluster.stopAll();
         cluster.startAll();
@@ -57,8 +57,7 @@ final class VoteDamageScenarios {
         damage(victim.disk, COPY_BYTES, second, outdated, choice);
         victim.start();
         if (first == CopyState.INTACT || second == CopyState.INTACT) {
-            cluster.requireRecovered();
-            return Ending.RECOVERED;
+            return cluster.requireRecovered();
         }
         if (victim.stopReason == null || !victim.stopReason.contains(FILE)) {
             throw new CaseFailure(

@@ -5,9 +5,7 @@ import io.jangada.sim.chance.KeyedRandom;
 import io.jangada.sim.disk.Fate;
 import io.jangada.sim.disk.Landing;
 import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.disk.SimDisk.Fault;
 import io.jangada.sim.disk.SimDisk.Faults;
-import io.jangada.sim.disk.SimDisk.Kind;
 import io.jangada.sim.disk.SimDisk.Later;
 
 import java.util.ArrayList;
@@ -50,38 +48,12 @@ public final class WalPowerCutRow extends ScoreboardRow {
         this.faults = faults;
     }
 
-    /** Thrown to stop the script at the power cut. */
-    private static final class PowerCutException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-    }
-
-    /** Counts the changes to a disk and cuts the power before a given one. */
-    private static final class PowerCutInjector implements Faults {
-        private final int end;
-        private final Faults faults;
-        private int changes;
-
-        PowerCutInjector(int end, Faults faults) {
-            this.end = end;
-            this.faults = faults;
-        }
-
-        @Override
-        public Fault next(Kind kind, String file) {
-            boolean changing = kind != Kind.READ && kind != Kind.LIST && kind != Kind.SIZE;
-            if (changing && changes++ == end) {
-                throw new PowerCutException();
-            }
-            return faults.next(kind, file);
-        }
-    }
-
     @Override
     public List<Part> parts() {
         List<Part> parts = new ArrayList<>();
         for (WalScript script : scripts) {
             for (boolean singleMember : new boolean[] {true, false}) {
-                PowerCutInjector counting = new PowerCutInjector(Integer.MAX_VALUE, faults);
+                PowerCutTimer counting = new PowerCutTimer(faults);
                 script.run(new SimDisk(counting, Later.AT_ONCE), singleMember, new WalModel());
                 for (int change = 0; change <= counting.changes; change++) {
                     int end = change;
@@ -93,11 +65,13 @@ public final class WalPowerCutRow extends ScoreboardRow {
     }
 
     private void cut(WalScript script, boolean singleMember, int change, RowTally tally) {
-        SimDisk disk = new SimDisk(new PowerCutInjector(change, faults), Later.AT_ONCE);
+        PowerCutTimer power = new PowerCutTimer(faults);
+        power.cutAfter(change);
+        SimDisk disk = new SimDisk(power, Later.AT_ONCE);
         WalModel model = new WalModel();
         try {
             script.run(disk, singleMember, model);
-        } catch (PowerCutException gone) {
+        } catch (PowerCutTimer.PowerCut gone) {
             tally.count("cuts before the end");
         }
         int pending = disk.pending();

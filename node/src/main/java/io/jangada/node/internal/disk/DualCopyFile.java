@@ -5,7 +5,6 @@ import io.jangada.node.storage.Disk;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 
 /**
  * A small file that holds two copies of one {@link MetadataBlock}. Each copy is written and fsynced
@@ -27,31 +26,12 @@ public record DualCopyFile(@Nullable MetadataBlock best, boolean hasCorruptCopy)
         return new DualCopyFile(first.sequence() >= second.sequence() ? first : second, false);
     }
 
-    /** The contents that both copies share. */
-    public record Contents(
-            MetadataBlock.Kind kind,
-            int version,
-            StorageId storageId,
-            long sequence,
-            ByteBuffer body) {
-        public MetadataBlock block(int copy) {
-            return new MetadataBlock(
-                    kind,
-                    version,
-                    copy,
-                    storageId.clusterId(),
-                    storageId.incarnation(),
-                    sequence,
-                    body);
-        }
-    }
-
     /** Creates the file under a temporary name, renames it, and fsyncs the directory. */
-    public static void create(Disk disk, String file, Contents contents) throws IOException {
+    public static void create(Disk disk, String file, MetadataBlock contents) throws IOException {
         String temporary = file + ".tmp";
         disk.create(temporary, BYTES);
         for (int copy = 0; copy < 2; copy++) {
-            disk.write(temporary, (long) copy * MetadataBlock.BYTES, contents.block(copy).encode());
+            disk.write(temporary, (long) copy * MetadataBlock.BYTES, contents.encode(copy));
         }
         disk.force(temporary);
         disk.rename(temporary, file);
@@ -69,10 +49,10 @@ public record DualCopyFile(@Nullable MetadataBlock best, boolean hasCorruptCopy)
     }
 
     /** Rewrites both copies, {@code first} (0 or 1) before the other. */
-    public static void rewrite(Disk disk, String file, int first, Contents contents)
+    public static void rewrite(Disk disk, String file, int first, MetadataBlock contents)
             throws IOException {
         for (int copy : new int[] {first, 1 - first}) {
-            disk.write(file, (long) copy * MetadataBlock.BYTES, contents.block(copy).encode());
+            disk.write(file, (long) copy * MetadataBlock.BYTES, contents.encode(copy));
             disk.force(file);
         }
     }

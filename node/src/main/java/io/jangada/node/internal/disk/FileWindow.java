@@ -2,6 +2,8 @@ package io.jangada.node.internal.disk;
 
 import io.jangada.node.storage.Disk;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -19,32 +21,38 @@ public final class FileWindow {
 
     private final Disk disk;
     private final String file;
+    private final int readBytes;
+    private final boolean uncached;
     private final BitSet unreadable = new BitSet();
     private ByteBuffer buffer = ByteBuffer.allocate(0);
     private int start;
-    private int readBytes = READ_BYTES;
-    private boolean uncached;
     private long bytesRead;
 
     /** Covers the first {@code bytesMax} bytes of the file, or all of it if it is shorter. */
     public FileWindow(Disk disk, String file, int bytesMax) throws IOException {
+        this(disk, file, bytesMax, READ_BYTES, false);
+    }
+
+    private FileWindow(Disk disk, String file, int bytesMax, int readBytes, boolean uncached)
+            throws IOException {
         this.disk = disk;
         this.file = file;
+        this.readBytes = readBytes;
+        this.uncached = uncached;
         this.limit = (int) Math.min(bytesMax, disk.size(file));
     }
 
-    /** Covers the whole file, and reads at least {@code readBytes} at a time. */
-    public static FileWindow cached(Disk disk, String file, int readBytes) throws IOException {
-        FileWindow window = new FileWindow(disk, file, Integer.MAX_VALUE);
-        window.readBytes = readBytes;
-        return window;
-    }
-
-    /** Like {@link #cached}, with {@link Disk#readUncached}. */
-    public static FileWindow uncached(Disk disk, String file, int readBytes) throws IOException {
-        FileWindow window = cached(disk, file, readBytes);
-        window.uncached = true;
-        return window;
+    /**
+     * Covers the whole file, and reads at least {@code readBytes} at a time, with {@link
+     * Disk#readUncached} if {@code uncached}. Returns null if the file cannot be opened.
+     */
+    public static @Nullable FileWindow tryOpen(
+            Disk disk, String file, int readBytes, boolean uncached) {
+        try {
+            return new FileWindow(disk, file, Integer.MAX_VALUE, readBytes, uncached);
+        } catch (IOException unreadable) {
+            return null;
+        }
     }
 
     public long bytesRead() {
@@ -64,6 +72,12 @@ public final class FileWindow {
 
     public ByteBuffer bytes() {
         return buffer;
+    }
+
+    /** A view of these bytes of the file, which is valid until the window slides. */
+    public ByteBuffer slice(int offset, int length) {
+        int at = seek(offset, length);
+        return buffer.slice(at, length);
     }
 
     private void load(int offset, int length) {

@@ -13,17 +13,11 @@ import java.nio.ByteBuffer;
  * segment header. The checksum in the last four bytes covers the rest, including the copy number.
  *
  * @param version the format version
- * @param copy which of the two copies this is, 0 or 1; 0 for a segment header
+ * @param copy which of the two copies was read, 0 or 1; 0 for a segment header or a new block
  * @param sequence rises with each rewrite of the copies; for a segment header, the segment number
  */
 public record MetadataBlock(
-        Kind kind,
-        int version,
-        int copy,
-        long clusterId,
-        long incarnation,
-        long sequence,
-        ByteBuffer body) {
+        Kind kind, int version, int copy, StorageId storageId, long sequence, ByteBuffer body) {
     public static final int BYTES = FileLayout.BLOCK;
     static final int BODY_MAX = BYTES - 48;
     private static final int MAGIC = 0x4a4e4742;
@@ -62,12 +56,13 @@ public record MetadataBlock(
         }
     }
 
-    public ByteBuffer encode() {
+    /** Encodes these contents as copy number {@code asCopy}. */
+    public ByteBuffer encode(int asCopy) {
         Check.that(body.remaining() <= BODY_MAX, "the block body must be at most 4048 bytes");
         ByteBuffer block = ByteBuffer.allocate(BYTES);
         block.putInt(MAGIC).putShort((short) version).putShort((short) kind.code);
-        block.putLong(clusterId).putLong(incarnation).putLong(sequence);
-        block.putInt(copy).putInt(body.remaining()).put(body.duplicate());
+        block.putLong(storageId.clusterId()).putLong(storageId.incarnation()).putLong(sequence);
+        block.putInt(asCopy).putInt(body.remaining()).put(body.duplicate());
         block.putInt(CHECKSUM_OFFSET, FileLayout.crc(block, 0, CHECKSUM_OFFSET));
         return block.clear();
     }
@@ -102,13 +97,8 @@ public record MetadataBlock(
                 || length > BODY_MAX) {
             return null;
         }
+        StorageId storageId = new StorageId(source.getLong(8), source.getLong(16), 0);
         return new MetadataBlock(
-                kind,
-                version,
-                copy,
-                source.getLong(8),
-                source.getLong(16),
-                source.getLong(24),
-                source.slice(40, length));
+                kind, version, copy, storageId, source.getLong(24), source.slice(40, length));
     }
 }

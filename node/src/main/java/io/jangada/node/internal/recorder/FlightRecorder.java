@@ -146,7 +146,7 @@ public final class FlightRecorder implements Part {
         turn();
     }
 
-    /** The format has no record for a repair, so the next step starts from a copy of the state. */
+    /** After a repair or a skipped input, the next step starts from a copy of the state. */
     private void interrupt() {
         remainingBytes = 0;
         steps = -1;
@@ -193,8 +193,7 @@ public final class FlightRecorder implements Part {
             int hash = OutputHash.of(outputs);
             Runnable wake = null;
             synchronized (pending) {
-                ByteBuffer frames = reserve(false, size);
-                frames.putInt(size - FlightRecorderFormat.FRAME_HEADER_BYTES).putInt(0);
+                ByteBuffer frames = beginFrame(false, size);
                 frames.put(kind).putInt(outputs.size()).putInt(hash).put((byte) drawCount);
                 for (int i = 0; i < drawCount; i++) {
                     frames.putLong(draws[i]);
@@ -244,8 +243,7 @@ public final class FlightRecorder implements Part {
                         + FlightRecorderFormat.BEGIN_BYTES
                         + state.size();
         synchronized (pending) {
-            ByteBuffer frames = reserve(true, size);
-            frames.putInt(size - FlightRecorderFormat.FRAME_HEADER_BYTES).putInt(0);
+            ByteBuffer frames = beginFrame(true, size);
             frames.put(FlightRecorderFormat.BEGIN).putLong(self.value());
             FlightRecorderFormat.writeSettings(frames, settings);
             frames.putInt(steps).putLong(entries);
@@ -265,27 +263,20 @@ public final class FlightRecorder implements Part {
             overloaded = pendingBytes > (overloaded ? 0 : halfBytes);
         }
         if (overloaded) {
-            remainingBytes = 0;
-            steps = -1;
+            interrupt();
         }
         return overloaded;
     }
 
-    /**
-     * Returns a buffer with room for {@code size} bytes. Call it and fill the buffer under the
-     * lock.
-     */
-    private ByteBuffer reserve(boolean startsHalf, int size) {
+    /** Starts a frame of {@code size} bytes. Call it and fill the buffer under the lock. */
+    private ByteBuffer beginFrame(boolean startsHalf, int size) {
         pendingBytes += size;
-        if (!startsHalf && !pending.isEmpty()) {
-            ByteBuffer last = pending.getLast().frames();
-            if (last.remaining() >= size) {
-                return last;
-            }
+        if (startsHalf || pending.isEmpty() || pending.getLast().frames().remaining() < size) {
+            ByteBuffer fresh = ByteBuffer.allocate(Math.max(BUFFER_BYTES, size));
+            pending.add(new FrameBuffer(startsHalf, fresh));
         }
-        ByteBuffer fresh = ByteBuffer.allocate(Math.max(BUFFER_BYTES, size));
-        pending.add(new FrameBuffer(startsHalf, fresh));
-        return fresh;
+        ByteBuffer frames = pending.getLast().frames();
+        return frames.putInt(size - FlightRecorderFormat.FRAME_HEADER_BYTES).putInt(0);
     }
 
     /** Writes the buffered frames. Returns false if there were none. */

@@ -63,25 +63,17 @@ public final class FlightRecorderFormat {
      * this size.
      */
     static long sequence(ByteBuffer header, int halfBytes) {
-        if (header.remaining() < HEADER_BYTES) {
-            return 0;
-        }
-        int at = header.position();
-        ByteBuffer fields = header.slice(at, HEADER_BYTES);
-        boolean valid =
-                fields.getLong(0) == MAGIC
-                        && fields.getInt(8) == VERSION
-                        && fields.getInt(12) == halfBytes
-                        && fields.getInt(24) == headerChecksum(fields);
-        return valid ? fields.getLong(16) : 0;
+        boolean valid = version(header) == VERSION && header.getInt(12) == halfBytes;
+        return valid ? header.getLong(16) : 0;
     }
 
     /** Returns the format version in {@code header}, or 0 if it is not a flight recorder header. */
     static int version(ByteBuffer header) {
-        ByteBuffer fields = header.slice(header.position(), HEADER_BYTES);
-        return fields.getLong(0) == MAGIC && fields.getInt(24) == headerChecksum(fields)
-                ? fields.getInt(8)
-                : 0;
+        boolean valid =
+                header.limit() >= HEADER_BYTES
+                        && header.getLong(0) == MAGIC
+                        && header.getInt(24) == headerChecksum(header);
+        return valid ? header.getInt(8) : 0;
     }
 
     private static int headerChecksum(ByteBuffer header) {

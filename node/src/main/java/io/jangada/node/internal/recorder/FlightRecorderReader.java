@@ -52,10 +52,9 @@ public final class FlightRecorderReader {
         Recording.Half older = halves.getFirst();
         int before = halves.getLast().before();
         if (halves.size() == 2 && before > older.steps().size() && corruptions.isEmpty()) {
-            corruptions.add(
-                    "offset "
-                            + older.end()
-                            + ": truncated or corrupt; this half had "
+            report(
+                    older.end(),
+                    "truncated or corrupt; this half had "
                             + before
                             + " steps, but only "
                             + older.steps().size()
@@ -81,18 +80,14 @@ public final class FlightRecorderReader {
     private Recording.@Nullable Half readHalf(int start, int size) {
         int end = (int) Math.min(file.limit(), (long) start + size);
         if (end - start < FlightRecorderFormat.HEADER_BYTES) {
-            corruptions.add("offset " + start + ": the file ends before the header of this half");
+            report(start, "the file ends before the header of this half");
             return null;
         }
         ByteBuffer header = file.slice(start, FlightRecorderFormat.HEADER_BYTES);
         long sequence = FlightRecorderFormat.sequence(header, size);
         if (sequence == 0) {
-            if (!isZero(header)) {
-                corruptions.add(
-                        "offset "
-                                + start
-                                + ": "
-                                + describeBadHeader(FlightRecorderFormat.version(header)));
+            if (!header.equals(ByteBuffer.allocate(header.remaining()))) {
+                report(start, describeBadHeader(FlightRecorderFormat.version(header)));
             }
             return null;
         }
@@ -100,12 +95,11 @@ public final class FlightRecorderReader {
         ValidFrame first = frameAt(start, at, end, sequence);
         try {
             if (first == null) {
-                throw new InvalidFrameException(
-                        "the initial state of this half is truncated or corrupt");
+                throw new Malformed("the initial state of this half is truncated or corrupt");
             }
             return parseHalf(start, end, sequence, first);
-        } catch (InvalidFrameException invalid) {
-            corruptions.add("offset " + at + ": " + invalid.getMessage());
+        } catch (Malformed invalid) {
+            report(at, invalid.what());
             return null;
         }
     }
@@ -118,11 +112,11 @@ public final class FlightRecorderReader {
     }
 
     private Recording.Half parseHalf(int start, int end, long sequence, ValidFrame first)
-            throws InvalidFrameException {
+            throws Malformed {
         ByteBuffer begin = first.payload();
         if (begin.remaining() < FlightRecorderFormat.BEGIN_BYTES
                 || begin.get() != FlightRecorderFormat.BEGIN) {
-            throw new InvalidFrameException("the first frame of this half is not a state frame");
+            throw new Malformed("the first frame of this half is not a state frame");
         }
         ServerId self = new ServerId(begin.getLong());
         Settings settings = parseSettings(begin);
@@ -131,7 +125,7 @@ public final class FlightRecorderReader {
         boolean hasState = begin.get() == 1;
         Bytes state = bytes.slice(first.end() - begin.remaining(), first.end());
         if (hasState == state.isEmpty()) {
-            throw new InvalidFrameException("the state frame's flag does not match its content");
+            throw new Malformed("the state frame's flag does not match its content");
         }
         List<Recording.Step> steps = new ArrayList<>();
         int at = readSteps(steps, start, first.end(), end, sequence);
@@ -140,11 +134,11 @@ public final class FlightRecorderReader {
                 sequence, start, self, settings, before, entries, state, steps, at);
     }
 
-    private static Settings parseSettings(ByteBuffer begin) throws InvalidFrameException {
+    private static Settings parseSettings(ByteBuffer begin) throws Malformed {
         try {
             return FlightRecorderFormat.readSettings(begin);
         } catch (IllegalStateException impossible) {
-            throw new InvalidFrameException(
+            throw new Malformed(
                     "the recorded Raft settings are invalid: " + impossible.getMessage());
         }
     }
@@ -156,8 +150,8 @@ public final class FlightRecorderReader {
         while (frame != null) {
             try {
                 steps.add(parseStep(frame));
-            } catch (InvalidFrameException invalid) {
-                corruptions.add("offset " + at + ": " + invalid.getMessage());
+            } catch (Malformed invalid) {
+                report(at, invalid.what());
                 return at;
             }
             at = frame.end();
@@ -166,10 +160,10 @@ public final class FlightRecorderReader {
         return at;
     }
 
-    private Recording.Step parseStep(ValidFrame frame) throws InvalidFrameException {
+    private Recording.Step parseStep(ValidFrame frame) throws Malformed {
         ByteBuffer step = frame.payload();
         if (step.remaining() < FlightRecorderFormat.STEP_BYTES) {
-            throw new InvalidFrameException("the step frame is too short");
+            throw new Malformed("the step frame is too short");
         }
         byte kind = step.get();
         int outputs = step.getInt();
@@ -177,7 +171,7 @@ public final class FlightRecorderReader {
         int drawn = step.get() & 0xff;
         if ((kind != FlightRecorderFormat.STEP && kind != FlightRecorderFormat.BROKEN)
                 || step.remaining() < 8 * drawn) {
-            throw new InvalidFrameException("the frame is not a valid step");
+            throw new Malformed("the frame is not a valid step");
         }
         List<Long> draws = new ArrayList<>(drawn);
         for (int i = 0; i < drawn; i++) {
@@ -193,8 +187,7 @@ public final class FlightRecorderReader {
                     hash,
                     kind == FlightRecorderFormat.BROKEN);
         } catch (Malformed | IllegalStateException malformed) {
-            throw new InvalidFrameException(
-                    "the recorded input is malformed: " + malformed.getMessage());
+            throw new Malformed("the recorded input is malformed: " + malformed.getMessage());
         }
     }
 
@@ -233,26 +226,13 @@ public final class FlightRecorderReader {
             }
             budgetBytes -= Math.max(0, length);
             if (frameAt(start, next, end, sequence) != null) {
-                corruptions.add(
-                        "offset "
-                                + at
-                                + ": truncated or corrupt; valid steps continue at offset "
-                                + next);
+                report(at, "truncated or corrupt; valid steps continue at offset " + next);
                 return;
             }
         }
     }
 
-    private static boolean isZero(ByteBuffer header) {
-        return header.equals(ByteBuffer.allocate(header.remaining()));
-    }
-
-    /** Thrown for a frame that is missing, or that has a valid checksum but invalid content. */
-    private static final class InvalidFrameException extends Exception {
-        private static final long serialVersionUID = 1;
-
-        InvalidFrameException(String what) {
-            super(what);
-        }
+    private void report(long offset, String corruption) {
+        corruptions.add("offset " + offset + ": " + corruption);
     }
 }

@@ -69,9 +69,7 @@ final class FlightRecorderWriter {
 
     private long sequenceAt(long position) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(FlightRecorderFormat.HEADER_BYTES);
-        int count = disk.read(FlightRecorderFormat.FILE_NAME, position, header);
-        return count < FlightRecorderFormat.HEADER_BYTES
-                ? 0
-                : FlightRecorderFormat.sequence(header.flip(), halfBytes);
+        disk.read(FlightRecorderFormat.FILE_NAME, position, header);
+        return FlightRecorderFormat.sequence(header.flip(), halfBytes);
     }
 }

@@ -6,7 +6,7 @@ import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.wal.WalBase;
 import io.jangada.node.internal.wal.WalRecordHeader;
-import io.jangada.node.internal.wal.WalRecordIdentifier;
+import io.jangada.node.internal.wal.WalRecordMetadata;
 import io.jangada.node.internal.wal.WalRecordType;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Manifest;
@@ -65,7 +65,7 @@ public final class LostRecordScanner {
         this.snapshotIndex = newestManifest == null ? 0 : newestManifest.index();
         this.readableConfigurationOrdinal = lastReplayedOrdinal;
         this.latestConfigurationOrdinal = lastReplayedOrdinal;
-        this.members = replay.members();
+        this.members = replay.membership.members();
     }
 
     /**
@@ -90,7 +90,7 @@ public final class LostRecordScanner {
             Long number = FileLayout.segmentNumber(file);
             number = number == null ? unfinishedSegmentNumber(file, reader) : number;
             if (number != null && number >= first) {
-                scanner.read(disk, reader.identity().content().storageId(), file, number);
+                scanner.read(disk, reader.storageId(), file, number);
                 read.add(number);
                 highest = Math.max(highest, number);
             }
@@ -101,62 +101,51 @@ public final class LostRecordScanner {
         scanner.mayHaveLostRecords |= scanner.hasGap();
         scanner.mayHaveLostRecords =
                 (scanner.mayHaveLostRecords && !logComplete)
-                        || replay.mayHideConfiguration()
-                        || (logComplete && replay.mayLackConfiguration());
+                        || replay.membership.mayHideConfiguration()
+                        || (logComplete && replay.membership.mayLackConfiguration());
         return scanner;
     }
 
     private void read(Disk disk, StorageId storageId, String file, long number) throws IOException {
         WalSegmentScan scan;
         try {
-            scan =
-                    WalSegmentScan.read(
-                            disk,
-                            WalSegmentScan.readHeader(disk, file, number, storageId),
-                            storageId,
-                            lastReplayedOrdinal + 1);
+            scan = WalSegmentScan.read(disk, file, number, storageId, lastReplayedOrdinal + 1);
         } catch (RecoveryException | MetadataBlock.NewerFormatException unreadable) {
             mayHaveLostRecords = true; // without its header the segment cannot be parsed
             return;
         }
         mayHaveLostRecords |= scan.mayHaveLostRecords();
         durableWatermark = Math.max(durableWatermark, scan.durableOrdinal());
-        for (WalRecordIdentifier found : scan.identifiers) {
-            addRecord(found.type(), found.ordinal(), found.index());
-        }
+        scan.identifiers.forEach(this::addRecord);
         for (WalSegmentScan.ScannedRecord found : scan.records) {
             WalRecordHeader header = found.header();
-            addRecord(header.type(), header.ordinal(), header.index());
-            if (isLaterConfiguration(
-                            header.type(),
-                            header.ordinal(),
-                            header.index(),
-                            readableConfigurationOrdinal)
-                    && found.intact()) {
+            addRecord(header);
+            if (isLaterConfiguration(header, readableConfigurationOrdinal) && found.intact()) {
                 try {
                     members = Codec.decodeMembers(scan.payload(header));
                     readableConfigurationOrdinal = header.ordinal();
                 } catch (Malformed malformed) {
+                    // It counts as an unreadable configuration.
                     latestConfigurationOrdinal =
-                            Math.max(
-                                    latestConfigurationOrdinal,
-                                    header.ordinal()); // counts as an unreadable configuration
+                            Math.max(latestConfigurationOrdinal, header.ordinal());
                 }
             }
         }
     }
 
     /** Whether the record is a configuration after ordinal {@code than} that no snapshot covers. */
-    private boolean isLaterConfiguration(WalRecordType type, long ordinal, long index, long than) {
-        return type == WalRecordType.CONFIGURATION && ordinal > than && index > snapshotIndex;
+    private boolean isLaterConfiguration(WalRecordMetadata record, long than) {
+        return record.type() == WalRecordType.CONFIGURATION
+                && record.ordinal() > than
+                && record.index() > snapshotIndex;
     }
 
-    private void addRecord(WalRecordType type, long ordinal, long index) {
-        lastIndex = type.isEntry() ? Math.max(lastIndex, index) : lastIndex;
-        latestConfigurationOrdinal =
-                isLaterConfiguration(type, ordinal, index, latestConfigurationOrdinal)
-                        ? ordinal
-                        : latestConfigurationOrdinal;
+    private void addRecord(WalRecordMetadata record) {
+        long ordinal = record.ordinal();
+        lastIndex = record.type().isEntry() ? Math.max(lastIndex, record.index()) : lastIndex;
+        if (isLaterConfiguration(record, latestConfigurationOrdinal)) {
+            latestConfigurationOrdinal = ordinal;
+        }
         if (ordinal > lastReplayedOrdinal && ordinal - lastReplayedOrdinal < Integer.MAX_VALUE) {
             seen.set((int) (ordinal - lastReplayedOrdinal));
         }

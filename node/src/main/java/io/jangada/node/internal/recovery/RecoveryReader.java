@@ -7,14 +7,11 @@ import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.snapshotfile.SnapshotFiles;
 import io.jangada.node.internal.snapshotfile.SnapshotInventory;
-import io.jangada.node.internal.wal.ChainPosition;
 import io.jangada.node.internal.wal.ForcedClusterRecord;
 import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.node.internal.wal.RepairFiles;
 import io.jangada.node.internal.wal.VoteFile;
 import io.jangada.node.internal.wal.WalBase;
-import io.jangada.node.internal.wal.WalEntryIndex;
-import io.jangada.node.internal.wal.WalSegmentBoundaries;
 import io.jangada.node.storage.DamagedEntry;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Finding;
@@ -45,7 +42,6 @@ public final class RecoveryReader {
     private final Disk disk;
     private List<String> files;
     private final FindingCollector findings;
-    private WalEntryIndex entryIndex = new WalEntryIndex();
     private @Nullable RepairFiles repairs;
     private @Nullable Manifest lostSnapshot;
     private @Nullable MachinePosition machine;
@@ -53,11 +49,7 @@ public final class RecoveryReader {
     private @Nullable IdentityFile identity;
     private @Nullable MetadataBlock voteBlock;
     private @Nullable SnapshotInventory snapshotInventory;
-    private @Nullable WalReplayer replay;
-    private @Nullable WalSegmentBoundaries boundaries;
-    private @Nullable RecoverySegmentReader segmentReader;
-    private RecoverySegmentReader.@Nullable Result segmentResult;
-    private @Nullable ChainPosition lastSegmentStart;
+    private @Nullable RecoverySegmentReader segments;
     private WalReplayer.@Nullable ReplayedTail tail;
 
     public RecoveryReader(Disk disk, List<String> files, FindingCollector findings) {
@@ -125,9 +117,7 @@ public final class RecoveryReader {
                     VoteFile.FILE + ": the file is missing, so the term and vote are lost");
         }
         MetadataBlock block = readBestCopy(VoteFile.FILE, MetadataBlock.Kind.VOTE);
-        StorageId storageId = identity().content().storageId();
-        if (block.clusterId() != storageId.clusterId()
-                || block.incarnation() != storageId.incarnation()) {
+        if (!block.storageId().equals(storageId())) {
             throw new RecoveryException(VoteFile.FILE + ": the file belongs to another member");
         }
         if (block.body().limit() != VoteFile.Content.BYTES) {
@@ -168,8 +158,7 @@ public final class RecoveryReader {
     public void readSnapshots() throws IOException, MetadataBlock.NewerFormatException {
         long machineIndex = machine == null ? Long.MAX_VALUE : machine.index();
         snapshotInventory =
-                SnapshotInventory.read(
-                        disk, identity().content().storageId(), files, machineIndex, findings);
+                SnapshotInventory.read(disk, storageId(), files, machineIndex, findings);
     }
 
     /**
@@ -181,7 +170,7 @@ public final class RecoveryReader {
      */
     public void readJournal(boolean alone, boolean forcingNewCluster)
             throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
-        repairs = RepairFiles.find(disk, identity().content().storageId(), files);
+        repairs = RepairFiles.find(disk, storageId(), files);
         FindingCollector found = new FindingCollector();
         RecoveryException refusal = null;
         try {
@@ -189,10 +178,10 @@ public final class RecoveryReader {
         } catch (RecoveryException refused) {
             refusal = refused;
         }
-        ReplayedDamage.Hole hole = replay().firstHole();
-        if (hole == null || (refusal == null && replay().mayHavePeers())) {
+        ReplayedDamage.Hole hole = log().damage.firstHoleAfter(log().snapshotIndex());
+        if (hole == null || (refusal == null && membership().mayHavePeers())) {
             findings.addAll(found);
-            replay().reportDamage(findings);
+            log().damage.report(log().snapshotIndex(), findings);
         } else {
             // An inspection or a repair needs the log as it is before the first damaged entry.
             try {
@@ -211,69 +200,25 @@ public final class RecoveryReader {
     private void replayJournal(
             boolean alone, boolean forcingNewCluster, long strictFrom, FindingCollector findings)
             throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
-        entryIndex = new WalEntryIndex();
         IdentityFile.Content content = identity().content();
         WalBase base = identity().base();
         long voteWatermark = voteBlock == null ? 0 : vote().watermark();
         long watermark = Math.max(voteWatermark, content.watermark());
-        WalReplayer replayer =
-                new WalReplayer(
-                        alone,
-                        forcingNewCluster,
-                        snapshotInventory().newest(),
-                        snapshotInventory().newestManifest,
-                        base,
-                        watermark,
-                        requireRead(repairs),
-                        findings);
-        replayer.refuseDamageFrom(strictFrom);
-        replay = replayer;
-        WalSegmentBoundaries foundBoundaries = new WalSegmentBoundaries(base);
-        boundaries = foundBoundaries;
-        RecoverySegmentReader segments =
-                new RecoverySegmentReader(
-                        disk, content.storageId(), replayer, entryIndex, foundBoundaries, findings);
-        segmentReader = segments;
-        RecoverySegmentReader.Result found =
-                segments.read(files, base.segment(), content.lastSegment());
-        segmentReader = null;
-        segmentResult = found;
-        lastSegmentStart = replayer.position();
-        tail = replayTail(found, replayer);
+        RecoveredLog log = new RecoveredLog(base, snapshotInventory().newest());
+        RecoveredMembership membership =
+                new RecoveredMembership(
+                        log, snapshotInventory().newestManifest, alone, forcingNewCluster);
+        WalReplayer replay = new WalReplayer(log, membership, base, watermark, repairs(), findings);
+        replay.refuseDamageFrom(strictFrom);
+        segments = new RecoverySegmentReader(disk, storageId(), replay, base, findings);
+        tail = segments.read(files, base.segment(), content.lastSegment());
     }
 
-    /**
-     * After {@link #readJournal} has failed, replays the intact records of the last segment that
-     * was scanned. Normally a segment is replayed only once the next one has been scanned.
-     */
+    /** After {@link #readJournal} has failed, replays what is intact of the segment it reached. */
     public void replayPendingSegment() throws IOException {
-        WalSegmentScan pending = segmentReader == null ? null : segmentReader.pending();
-        if (pending == null) {
-            return;
+        if (segments != null) {
+            segments.replayPending();
         }
-        replay().refuseDamageFrom(0);
-        try {
-            WalReplayer.ReplayedTail unused = replay().replayLast(pending);
-        } catch (RecoveryException known) {
-            segmentReader = null; // the records before the corruption have been replayed
-        }
-    }
-
-    private static WalReplayer.ReplayedTail replayTail(
-            RecoverySegmentReader.Result segmentResult, WalReplayer replay)
-            throws IOException, RecoveryException {
-        WalSegmentScan scan = segmentResult.last();
-        if (scan != null) {
-            return replay.replayLast(scan);
-        }
-        // Compaction may delete all records before the first batch of a new segment is durable.
-        if (replay.durableWatermark() > replay.lastOrdinal()) {
-            throw new RecoveryException(
-                    "a segment is missing: the write-ahead log has no records, but record "
-                            + replay.durableWatermark()
-                            + " had been fsynced");
-        }
-        return new WalReplayer.ReplayedTail(List.of(), -1);
     }
 
     /** Checks that neither the identity nor the vote was rolled back behind the log. */
@@ -295,8 +240,8 @@ public final class RecoveryReader {
      * them that no peer can fill.
      */
     public RecoverySource chooseSource() throws RecoveryException {
-        WalReplayer log = replay();
-        RecoverySource source = log.chooseSource();
+        RecoveredLog log = log();
+        RecoverySource source = log.chooseSource(membership().isAlone());
         String machineBehind = describeMachineBehind();
         if (source != RecoverySource.REFUSE && source != RecoverySource.LOST) {
             log.dropDamageUpTo(snapshotInventory().newest());
@@ -310,7 +255,7 @@ public final class RecoveryReader {
                         ? "a snapshot is missing"
                         : String.join("; ", snapshotInventory().corruptionMessages);
         why = machineBehind == null ? why : machineBehind;
-        why += ": the log starts after index " + (log.log().first() - 1);
+        why += ": the log starts after index " + log.base();
         if (source == RecoverySource.REFUSE) {
             String missing = machineBehind == null ? "the file" : "the state machine's data";
             throw new RecoveryException(
@@ -323,7 +268,7 @@ public final class RecoveryReader {
                         .orElse(null);
         log.dropDamageUpTo(lostSnapshot);
         // The core cannot hold back both a lost prefix and entries that it must not trust.
-        if (log.resendFrom() <= log.log().last()
+        if (log.resendFrom() <= log.lastIndex()
                 || log.damagedEntries().stream().anyMatch(DamagedEntry::mayBeConfiguration)) {
             throw new RecoveryException(
                     why
@@ -348,20 +293,25 @@ public final class RecoveryReader {
                         unreached.getLast().index());
     }
 
-    /** The result of all steps, once they have succeeded. */
-    public ReadResult result(RecoverySource source) {
-        return new ReadResult(
-                requireRead(segmentResult),
-                replay(),
-                requireRead(lastSegmentStart),
-                requireRead(tail),
-                entryIndex,
-                requireRead(boundaries),
-                snapshotInventory(),
-                source,
-                machine,
-                requireRead(repairs),
-                lostSnapshot);
+    /** The manifest of a lost snapshot, if it is intact and the log continues from it. */
+    public @Nullable Manifest lostSnapshot() {
+        return lostSnapshot;
+    }
+
+    public RecoverySegmentReader segments() {
+        return requireRead(segments);
+    }
+
+    public WalReplayer.ReplayedTail tail() {
+        return requireRead(tail);
+    }
+
+    public RepairFiles repairs() {
+        return requireRead(repairs);
+    }
+
+    public StorageId storageId() {
+        return identity().content().storageId();
     }
 
     public IdentityFile identity() {
@@ -390,8 +340,16 @@ public final class RecoveryReader {
     }
 
     /** The replayed log, up to its end or to the corruption that stopped the replay. */
+    public RecoveredLog log() {
+        return replay().log;
+    }
+
+    public RecoveredMembership membership() {
+        return replay().membership;
+    }
+
     public WalReplayer replay() {
-        return requireRead(replay);
+        return segments().replay;
     }
 
     private static <T> T requireRead(@Nullable T value) {

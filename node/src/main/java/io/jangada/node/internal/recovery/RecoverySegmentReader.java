@@ -6,6 +6,7 @@ import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.wal.WalBase;
 import io.jangada.node.internal.wal.WalEntryIndex;
 import io.jangada.node.internal.wal.WalSegment;
 import io.jangada.node.internal.wal.WalSegmentBoundaries;
@@ -19,21 +20,33 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Scans the segment files in order during recovery and replays all but the last. A segment ends
- * where the next one begins: an ordinal that occurs in both counts only in the later one.
+ * Scans the segment files in order during recovery and replays them. A segment ends where the next
+ * one begins: an ordinal that occurs in both counts only in the later one.
  */
 public final class RecoverySegmentReader {
     private final Disk disk;
     private final StorageId storageId;
-    private final WalReplayer replay;
-    private final WalEntryIndex entryIndex;
-    private final WalSegmentBoundaries boundaries;
     private final FindingCollector findings;
+    final WalReplayer replay;
 
-    private final List<WalSegment> blank = new ArrayList<>();
-    private final List<String> obsolete = new ArrayList<>();
-    private @Nullable WalSegmentScan last;
-    private long highest;
+    /** The entries of all segments but the last. */
+    public final WalEntryIndex entryIndex = new WalEntryIndex();
+
+    public final WalSegmentBoundaries boundaries;
+
+    /** Preallocated segments that were never used. */
+    public final List<WalSegment> blank = new ArrayList<>();
+
+    /** Files whose records are all superseded or compacted. */
+    public final List<String> obsolete = new ArrayList<>();
+
+    /** The last segment with records; null if there is none. */
+    public @Nullable WalSegmentScan last;
+
+    /** The highest segment number that exists or was compacted. */
+    public long highest;
+
+    private boolean allScanned;
 
     /** Disk bytes used by the segment that was replayed last. */
     private long usedBytes;
@@ -42,38 +55,22 @@ public final class RecoverySegmentReader {
             Disk disk,
             StorageId storageId,
             WalReplayer replay,
-            WalEntryIndex entryIndex,
-            WalSegmentBoundaries boundaries,
+            WalBase base,
             FindingCollector findings) {
         this.disk = disk;
         this.storageId = storageId;
         this.replay = replay;
-        this.entryIndex = entryIndex;
-        this.boundaries = boundaries;
+        this.boundaries = new WalSegmentBoundaries(base);
         this.findings = findings;
     }
 
     /**
-     * The segments found. All but the last have been replayed.
-     *
-     * @param last the last segment with records; null if there is none
-     * @param blank preallocated segments that were never used
-     * @param obsolete files whose records are all superseded or compacted
-     * @param highest the highest segment number that exists or was compacted
-     */
-    public record Result(
-            @Nullable WalSegmentScan last,
-            List<WalSegment> blank,
-            List<String> obsolete,
-            long highest) {}
-
-    /**
-     * Scans all segments among {@code files}.
+     * Replays all segments among {@code files}, and returns what is kept of the last.
      *
      * @param first the number of the first segment that was not compacted
      * @param registered the highest segment number that must exist, or 0
      */
-    Result read(List<String> files, long first, long registered)
+    WalReplayer.ReplayedTail read(List<String> files, long first, long registered)
             throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
         for (String file : files) {
             Long number = FileLayout.segmentNumber(file);
@@ -92,14 +89,35 @@ public final class RecoverySegmentReader {
             // The last batch may have been entirely in the unreadable blocks, leaving no trace.
             requireReadable(last);
         }
-        return new Result(last, blank, obsolete, Math.max(highest, first - 1));
+        highest = Math.max(highest, first - 1);
+        allScanned = true;
+        if (last != null) {
+            return replay.replayLast(last);
+        }
+        // Compaction may delete all records before the first batch of a new segment is durable.
+        if (replay.durableWatermark() > replay.lastOrdinal()) {
+            throw new RecoveryException(
+                    "a segment is missing: the write-ahead log has no records, but record "
+                            + replay.durableWatermark()
+                            + " had been fsynced");
+        }
+        return new WalReplayer.ReplayedTail(replay.position(), List.of(), -1);
     }
 
     /**
-     * The segment scanned last. It is replayed when the next one is scanned, or else by the caller.
+     * After {@link #read} has failed, replays the intact records of the last segment that was
+     * scanned. Normally a segment is replayed only once the next one has been scanned.
      */
-    @Nullable WalSegmentScan pending() {
-        return last;
+    void replayPending() throws IOException {
+        if (last == null || allScanned) {
+            return;
+        }
+        replay.refuseDamageFrom(0);
+        try {
+            replay.replayLast(last);
+        } catch (RecoveryException known) {
+            // The records before the corruption have been replayed.
+        }
     }
 
     /**
@@ -120,8 +138,10 @@ public final class RecoverySegmentReader {
             throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
         WalSegment inferred = inferIfHeaderCorrupt(file, number);
         WalSegment segment =
-                inferred == null ? WalSegmentScan.readHeader(disk, number, storageId) : inferred;
-        FileWindow window = WalSegmentScan.window(disk, segment);
+                inferred == null
+                        ? WalSegmentScan.readHeader(disk, file, number, storageId)
+                        : inferred;
+        FileWindow window = new FileWindow(disk, file, segment.bytes);
         if (WalSegmentScan.isBlank(disk, segment, window)) {
             if (inferred == null) {
                 blank.add(segment);
@@ -164,13 +184,12 @@ public final class RecoverySegmentReader {
     }
 
     private void replaySealed(WalSegmentScan scan, long end) throws IOException, RecoveryException {
-        List<WalReplayer.KeptRecord> kept =
-                replay.replaySealed(scan, Math.min(end, scan.lastOrdinal()));
+        List<KeptRecord> kept = replay.replaySealed(scan, Math.min(end, scan.lastOrdinal()));
         if (kept.isEmpty()) {
             obsolete.add(scan.segment.file);
             return;
         }
-        indexRecords(entryIndex, boundaries, scan, kept);
+        indexRecords(scan, kept);
         usedBytes = FileLayout.align(end(kept), FileLayout.BLOCK);
         if (scan.size != scan.segment.bytes && scan.size != usedBytes) {
             findings.add(
@@ -200,28 +219,13 @@ public final class RecoverySegmentReader {
         }
     }
 
-    public static void indexRecords(
-            WalEntryIndex entryIndex,
-            WalSegmentBoundaries boundaries,
-            WalSegmentScan scan,
-            List<WalReplayer.KeptRecord> kept) {
-        for (WalReplayer.KeptRecord record : kept) {
-            entryIndex.addRecord(
-                    scan.segment.number,
-                    record.type(),
-                    record.index(),
-                    record.offset(),
-                    record.end());
-            boundaries.addRecord(record.type(), record.index(), record.term());
-        }
+    public void indexRecords(WalSegmentScan scan, List<KeptRecord> kept) {
+        entryIndex.addRecords(scan.segment.number, kept);
+        boundaries.addRecords(kept);
     }
 
     /** The file offset at which the last of these records ends. */
-    public static int end(List<WalReplayer.KeptRecord> kept) {
-        int end = 0;
-        for (WalReplayer.KeptRecord record : kept) {
-            end = Math.max(end, record.end());
-        }
-        return end;
+    public static int end(List<KeptRecord> kept) {
+        return kept.stream().mapToInt(KeptRecord::end).reduce(0, Math::max);
     }
 }

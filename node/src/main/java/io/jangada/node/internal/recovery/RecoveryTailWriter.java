@@ -1,15 +1,12 @@
 package io.jangada.node.internal.recovery;
 
 import io.jangada.node.internal.disk.FileLayout;
-import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.wal.ChainPosition;
 import io.jangada.node.internal.wal.WalBatch;
-import io.jangada.node.internal.wal.WalEntryIndex;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordIdentifier;
 import io.jangada.node.internal.wal.WalRecordType;
 import io.jangada.node.internal.wal.WalSegment;
-import io.jangada.node.internal.wal.WalSegmentBoundaries;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Bytes;
@@ -27,25 +24,18 @@ import java.util.List;
 public final class RecoveryTailWriter {
     public static final String TMP_FILE = "tail.tmp";
 
-    private final Target target;
-    private final WalBatch batch;
-
-    private RecoveryTailWriter(Target target) {
-        this.target = target;
-        this.batch = new WalBatch(target.storageId, target.batchBytes);
-    }
-
-    /** Where to write. The temporary file already holds the header of {@code segment}. */
-    public record Target(
-            Disk disk,
-            StorageId storageId,
-            WalEntryIndex entryIndex,
-            WalSegmentBoundaries boundaries,
-            WalSegment segment,
-            int batchBytes) {}
+    private RecoveryTailWriter() {}
 
     /** One record to be written. */
-    public record TailRecord(WalRecordType type, long index, long term, Bytes payload) {}
+    public record TailRecord(WalRecordType type, long index, long term, Bytes payload) {
+        public TailRecord(WalRecordType type, long index, long term) {
+            this(type, index, term, Bytes.EMPTY);
+        }
+
+        boolean addTo(WalBatch batch) {
+            return batch.add(type, index, term, payload);
+        }
+    }
 
     /** Returns a segment with this {@code number} that is large enough for {@code items}. */
     public static WalSegment segmentFor(long number, Limits limits, List<TailRecord> items) {
@@ -60,8 +50,7 @@ public final class RecoveryTailWriter {
                 items.size() * (long) WalRecordIdentifier.BYTES + batches * FileLayout.SECTOR;
         long room = limits.segmentBytes() - limits.identifierBytes() - FileLayout.BLOCK;
         if (records <= room && identifierSpace <= limits.identifierBytes()) {
-            return new WalSegment(
-                    number, (int) limits.segmentBytes(), (int) limits.identifierBytes());
+            return new WalSegment(number, limits);
         }
         long identifierBytes = limits.identifierBytes() + (identifierSpace & -FileLayout.BLOCK);
         long fileBytes = limits.segmentBytes() + identifierBytes + records;
@@ -73,36 +62,35 @@ public final class RecoveryTailWriter {
 
     /**
      * Writes {@code items} after {@code before}, fsyncs and renames the segment, and returns the
-     * new end of the log.
+     * new end of the log. The temporary file already holds the header of {@code segment}.
      */
-    public static ChainPosition write(Target target, ChainPosition before, List<TailRecord> items)
+    public static ChainPosition write(
+            Disk disk,
+            WalBatch batch,
+            RecoverySegmentReader earlier,
+            WalSegment segment,
+            ChainPosition before,
+            List<TailRecord> items)
             throws IOException {
-        return new RecoveryTailWriter(target).write(before, items);
-    }
-
-    private ChainPosition write(ChainPosition before, List<TailRecord> items) throws IOException {
-        batch.begin(target.segment, before.ordinal(), before.chain());
-        for (TailRecord item : items) {
-            if (!batch.add(item.type(), item.index(), item.term(), item.payload())) {
-                flush();
-                batch.begin(target.segment, batch.lastOrdinal(), batch.chain());
-                Check.that(
-                        batch.add(item.type(), item.index(), item.term(), item.payload()),
-                        "the records to rewrite do not fit into the segment that was sized for"
-                                + " them");
+        ChainPosition end = before;
+        int next = 0;
+        while (next < items.size()) {
+            batch.begin(segment, end.ordinal(), end.chain());
+            while (next < items.size() && items.get(next).addTo(batch)) {
+                next++;
             }
+            Check.that(
+                    !batch.isEmpty(),
+                    "the records to rewrite do not fit into the segment that was sized for them");
+            for (Disk.Piece piece : batch.pieces()) {
+                disk.write(TMP_FILE, piece.position(), piece.bytes());
+            }
+            batch.onWritten(earlier.entryIndex, earlier.boundaries);
+            end = new ChainPosition(batch.lastOrdinal(), batch.chain());
         }
-        flush();
-        target.disk.force(TMP_FILE);
-        target.disk.rename(TMP_FILE, target.segment.file);
-        target.disk.forceDirectory();
-        return new ChainPosition(batch.lastOrdinal(), batch.chain());
-    }
-
-    private void flush() throws IOException {
-        for (Disk.Piece piece : batch.pieces()) {
-            target.disk.write(TMP_FILE, piece.position(), piece.bytes());
-        }
-        batch.onWritten(target.entryIndex, target.boundaries);
+        disk.force(TMP_FILE);
+        disk.rename(TMP_FILE, segment.file);
+        disk.forceDirectory();
+        return end;
     }
 }

@@ -55,8 +55,7 @@ final class SegmentGeometry {
         for (int offset = 2 * FileLayout.BLOCK;
                 offset <= window.limit - WalRecordHeader.BYTES;
                 offset += FileLayout.BLOCK) {
-            at = window.seek(offset, WalRecordHeader.BYTES);
-            if (WalRecordHeader.read(window.bytes(), at, offset, storageId, number) != null) {
+            if (WalRecordHeader.read(window, offset, storageId, number) != null) {
                 return offset;
             }
         }

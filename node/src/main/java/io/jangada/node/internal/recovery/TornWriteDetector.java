@@ -3,6 +3,7 @@ package io.jangada.node.internal.recovery;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.wal.WalAppender;
 import io.jangada.node.internal.wal.WalRecordHeader;
+import io.jangada.node.internal.wal.WalRecordMetadata;
 
 /**
  * Tells a torn write from other corruption. A power failure during a write leaves some sectors with
@@ -17,9 +18,9 @@ final class TornWriteDetector {
 
     /** Whether the corrupt record {@code ordinal} looks torn. Returns false when in doubt. */
     static boolean isTorn(WalSegmentScan scan, long ordinal) {
-        WalRecordMetadata metadata = WalRecordMetadata.of(scan, ordinal);
+        WalRecordMetadata metadata = scan.metadata(ordinal);
         if (metadata == null) {
-            return isTornWithoutMetadata(scan, WalRecordMetadata.offset(scan, ordinal));
+            return isTornWithoutMetadata(scan, scan.offsetOf(ordinal));
         }
         for (int at = metadata.offset() & -FileLayout.SECTOR;
                 at < metadata.end();

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.recovery;
 
+import io.jangada.node.internal.wal.WalRecordMetadata;
 import io.jangada.node.internal.wal.WalRecordType;
 
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ record UnnamedRecords(long nextOrdinal, long lastIndex) {
             WalSegmentScan scan, long ordinal, long provenOrdinal, long index, long term) {
         long unnamed = 0;
         for (long next = ordinal; next <= Math.min(provenOrdinal, scan.lastOrdinal()); next++) {
-            WalRecordMetadata record = WalRecordMetadata.of(scan, next);
+            WalRecordMetadata record = scan.metadata(next);
             if (record == null) {
                 unnamed++;
             } else if (record.type() != WalRecordType.MARK) {

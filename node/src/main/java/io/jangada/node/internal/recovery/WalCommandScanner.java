@@ -6,7 +6,6 @@ import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordType;
-import io.jangada.node.internal.wal.WalSegment;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
@@ -29,9 +28,8 @@ public final class WalCommandScanner {
             if (number == null) {
                 continue;
             }
-            WalSegment segment = WalSegmentScan.readHeader(disk, number, storageId);
             // Only identifiers need a nearby ordinal, and they are not used here.
-            WalSegmentScan scan = WalSegmentScan.read(disk, segment, storageId, 1);
+            WalSegmentScan scan = WalSegmentScan.read(disk, file, number, storageId, 1);
             for (WalSegmentScan.ScannedRecord record : scan.records) {
                 WalRecordHeader header = record.header();
                 if (record.intact() && isCommandOf(log, header)) {

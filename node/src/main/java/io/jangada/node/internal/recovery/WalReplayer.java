@@ -1,5 +1,7 @@
 package io.jangada.node.internal.recovery;
 
+import static io.jangada.node.internal.recovery.KeptRecord.UNKNOWN_CHAIN;
+
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.RecoveryException;
@@ -8,31 +10,21 @@ import io.jangada.node.internal.wal.RepairFiles;
 import io.jangada.node.internal.wal.WalBase;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordIdentifier;
+import io.jangada.node.internal.wal.WalRecordMetadata;
 import io.jangada.node.internal.wal.WalRecordType;
 import io.jangada.node.storage.DamagedEntry;
 import io.jangada.node.storage.Finding;
-import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Payload;
-import io.jangada.raft.Bytes;
-import io.jangada.raft.Codec;
-import io.jangada.raft.Entries;
-import io.jangada.raft.Malformed;
-import io.jangada.raft.Members;
-import io.jangada.raft.Sizes;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
- * Rebuilds the Raft log during recovery. It replays the records of all segments in ordinal order
- * and lets {@link RecoveryVerdict} decide about each one.
+ * Replays the records of all segments in ordinal order. {@link RecoveryVerdict} decides about each
+ * one, and those that are kept go into a {@link RecoveredLog}.
  */
 public final class WalReplayer {
     private static final String AMBIGUOUS =
@@ -41,13 +33,8 @@ public final class WalReplayer {
     private static final String TORN =
             "torn write in the last batch, with no evidence of an fsync: ";
 
-    /** The chained checksum after a corrupt record. Any record may follow it. */
-    private static final int UNKNOWN_CHAIN = 0;
-
-    private final boolean startedAlone;
-    private final boolean forcingNewCluster;
-    private final @Nullable Manifest snapshot;
-    private final @Nullable Manifest newestManifest;
+    final RecoveredLog log;
+    final RecoveredMembership membership;
     private final FindingCollector findings;
     private long durableWatermark;
 
@@ -56,7 +43,6 @@ public final class WalReplayer {
     private int chain;
 
     private final RepairFiles repairs;
-    private final ReplayedDamage damage = new ReplayedDamage();
 
     /** Records before this ordinal may lack a name, because their entries were inferred. */
     private long inferredBefore;
@@ -64,92 +50,40 @@ public final class WalReplayer {
     /** From this ordinal on, damage that the log needs ends the replay. */
     private long strictFrom = Long.MAX_VALUE;
 
-    private long[] terms = new long[1024];
-    private int[] sizes = new int[1024];
-    private long base;
-    private long baseTerm;
-    private int count;
-    private final TreeMap<Long, Members> configurations = new TreeMap<>();
-
-    /** The entries from this index on are suspect until a leader resends them, damaged or not. */
-    private long suspectFrom = Long.MAX_VALUE;
-
     private long bootEpoch;
     private long voteSequence;
 
     /**
      * Starts a replay at {@code begin}.
      *
-     * @param startedAlone whether the cluster began with only this member
-     * @param forcingNewCluster whether it is the only member from now on, whatever the log and
-     *     snapshots say
-     * @param snapshot the newest intact snapshot
-     * @param newestManifest the newest readable manifest, whose configuration is valid even if its
-     *     data is corrupt
      * @param begin where the log starts
      * @param durableWatermark an ordinal that is known to have been fsynced
      */
     WalReplayer(
-            boolean startedAlone,
-            boolean forcingNewCluster,
-            @Nullable Manifest snapshot,
-            @Nullable Manifest newestManifest,
+            RecoveredLog log,
+            RecoveredMembership membership,
             WalBase begin,
             long durableWatermark,
             RepairFiles repairs,
             FindingCollector findings) {
         this.repairs = repairs;
-        this.startedAlone = startedAlone;
-        this.forcingNewCluster = forcingNewCluster;
-        this.snapshot = snapshot;
-        this.newestManifest = newestManifest;
+        this.log = log;
+        this.membership = membership;
         this.durableWatermark = durableWatermark;
         this.findings = findings;
         this.lastOrdinal = begin.position().ordinal();
         this.chain = begin.position().chain();
-        this.base = begin.index();
-        this.baseTerm = begin.term();
         this.voteSequence = begin.voteSequence();
-    }
-
-    /**
-     * A record that recovery keeps.
-     *
-     * @param chain the chained checksum including this record
-     * @param size the entry's payload size; 0 if the record is not an entry
-     * @param header null if the record is corrupt
-     * @param offset the record's offset in its segment
-     * @param end the offset after it
-     */
-    public record KeptRecord(
-            long ordinal,
-            WalRecordType type,
-            long index,
-            long term,
-            int size,
-            int chain,
-            @Nullable WalRecordHeader header,
-            int offset,
-            int end) {
-        /** The payload to write when the record is copied into a new segment. */
-        public Bytes payload(WalSegmentScan scan) throws IOException {
-            if (header != null) {
-                return scan.payload(header);
-            }
-            if (type != WalRecordType.FAULTY) {
-                return Bytes.EMPTY;
-            }
-            return Bytes.copyOf(ByteBuffer.allocate(4).putInt(size).flip());
-        }
     }
 
     /**
      * The result of replaying the last segment.
      *
+     * @param start the log position before the segment
      * @param saveFromOffset the offset from which bytes must be saved in a side file; negative if
      *     there are none
      */
-    public record ReplayedTail(List<KeptRecord> kept, int saveFromOffset) {}
+    public record ReplayedTail(ChainPosition start, List<KeptRecord> kept, int saveFromOffset) {}
 
     /** Notes that all records up to {@code ordinal} are known to have been fsynced. */
     void raiseWatermark(long ordinal) {
@@ -173,6 +107,7 @@ public final class WalReplayer {
     ReplayedTail replayLast(WalSegmentScan scan) throws IOException, RecoveryException {
         List<KeptRecord> kept = new ArrayList<>();
         long end = Math.max(scan.lastOrdinal(), durableWatermark);
+        ChainPosition start = position();
         int saveFromOffset = -1;
         while (lastOrdinal < end) {
             long ordinal = lastOrdinal + 1;
@@ -181,12 +116,9 @@ public final class WalReplayer {
                 case KEEP, REFUSE -> kept.add(keep(scan, ordinal, pastWatermark));
                 case DAMAGED -> keepProven(scan, ordinal, durableWatermark, kept);
                 case TRUNCATE -> {
-                    warn(
-                            Finding.Effect.TORN,
-                            scan,
-                            ordinal,
-                            "torn tail that was never acknowledged: truncated");
-                    return new ReplayedTail(kept, saveFromOffset);
+                    String what = "torn tail that was never acknowledged: truncated";
+                    warn(Finding.Effect.TORN, scan, ordinal, what);
+                    return new ReplayedTail(start, kept, saveFromOffset);
                 }
                 case TRUNCATE_AND_SAVE -> {
                     String what = TornWriteDetector.isTorn(scan, ordinal) ? TORN : AMBIGUOUS;
@@ -196,25 +128,21 @@ public final class WalReplayer {
                             ordinal,
                             what + "truncated, with its bytes saved in a side file (aside-*)");
                     return new ReplayedTail(
+                            start,
                             kept,
-                            saveFromOffset < 0
-                                    ? WalRecordMetadata.offset(scan, ordinal)
-                                    : saveFromOffset);
+                            saveFromOffset < 0 ? scan.offsetOf(ordinal) : saveFromOffset);
                 }
                 case SUSPECT -> {
-                    saveFromOffset =
-                            saveFromOffset < 0
-                                    ? WalRecordMetadata.offset(scan, ordinal)
-                                    : saveFromOffset;
+                    saveFromOffset = saveFromOffset < 0 ? scan.offsetOf(ordinal) : saveFromOffset;
                     KeptRecord placeholder = keepAsSuspect(scan, ordinal);
                     if (placeholder == null) {
-                        return new ReplayedTail(kept, saveFromOffset);
+                        return new ReplayedTail(start, kept, saveFromOffset);
                     }
                     kept.add(placeholder);
                 }
             }
         }
-        return new ReplayedTail(kept, saveFromOffset);
+        return new ReplayedTail(start, kept, saveFromOffset);
     }
 
     private RecoveryVerdict verdict(WalSegmentScan scan, long ordinal, boolean pastWatermark)
@@ -228,7 +156,7 @@ public final class WalReplayer {
                 found != null && continuesChain(found.header()),
                 pastWatermark,
                 doubtful && TornWriteDetector.isTorn(scan, ordinal),
-                doubtful && isAlone(scan, ordinal));
+                doubtful && membership.isAloneDespite(scan.metadata(ordinal)));
     }
 
     /**
@@ -240,54 +168,11 @@ public final class WalReplayer {
                 || (header.previousChain() == UNKNOWN_CHAIN && header.type() == WalRecordType.MARK);
     }
 
-    /**
-     * Whether this member is the only voter when record {@code ordinal} is corrupt. If there is a
-     * learner and the record may have been a configuration, it may have promoted the learner, so
-     * the answer is no.
-     */
-    private boolean isAlone(WalSegmentScan scan, long ordinal) throws RecoveryException {
-        Members members = members();
-        WalRecordMetadata metadata = WalRecordMetadata.of(scan, ordinal);
-        boolean harmless = metadata != null && metadata.type() != WalRecordType.CONFIGURATION;
-        return isAlone()
-                && (forcingNewCluster
-                        || members == null
-                        || members.learners().isEmpty()
-                        || harmless);
-    }
-
-    /** The latest configuration; null if that is the initial one. */
-    public @Nullable Members members() throws RecoveryException {
-        Map.Entry<Long, Members> latest = configurations.lastEntry();
-        if (newestManifest != null
-                && (latest == null || latest.getKey() <= newestManifest.index())) {
-            return decode(newestManifest.members(), "snapshot " + newestManifest.index());
-        }
-        return latest == null ? null : latest.getValue();
-    }
-
-    /** Whether the compacted entries may have held a configuration that no snapshot records. */
-    boolean mayHideConfiguration() {
-        return base > 0
-                && configurations.isEmpty()
-                && (newestManifest == null || newestManifest.index() < base);
-    }
-
-    private static Members decode(Bytes bytes, String where) throws RecoveryException {
-        try {
-            return Codec.decodeMembers(bytes);
-        } catch (Malformed malformed) {
-            throw new RecoveryException(
-                    where + ": malformed cluster configuration: " + malformed.getMessage());
-        }
-    }
-
     private KeptRecord keep(WalSegmentScan scan, long ordinal, boolean pastWatermark)
             throws IOException, RecoveryException {
         WalSegmentScan.ScannedRecord found = scan.find(ordinal);
         if (found == null || verdict(scan, ordinal, pastWatermark) != RecoveryVerdict.KEEP) {
-            throw new RecoveryException(
-                    describe(scan, ordinal) + ": corrupt or missing, although it had been fsynced");
+            throw notReplayable(describe(scan, ordinal));
         }
         WalRecordHeader header = found.header();
         WalRecordIdentifier identifier = scan.identifier(ordinal);
@@ -305,25 +190,15 @@ public final class WalReplayer {
 
         int size = header.type().isEntry() ? header.length() : 0;
         if (header.type() == WalRecordType.FAULTY) {
-            size = header.length() == 4 ? found.firstOrdinal() : 0;
+            size = header.length() == 4 ? found.firstInt() : 0;
         }
-        KeptRecord kept =
-                new KeptRecord(
-                        ordinal,
-                        header.type(),
-                        header.index(),
-                        header.term(),
-                        size,
-                        chain,
-                        header,
-                        header.offset(),
-                        header.end());
+        KeptRecord kept = KeptRecord.of(header, header.type(), size, chain, header);
         apply(scan, kept);
         if (kept.type() == WalRecordType.FAULTY) {
-            damage.addPlaceholder(toHole(kept, null, false, describe(scan, ordinal)));
+            log.damage.addPlaceholder(toHole(kept, null, false, describe(scan, ordinal)));
         }
         if (kept.type() == WalRecordType.CONFIGURATION) {
-            configurations.put(kept.index(), decode(kept.payload(scan), describe(scan, ordinal)));
+            log.putConfiguration(kept.index(), kept.payload(scan), describe(scan, ordinal));
         }
         return kept;
     }
@@ -334,10 +209,10 @@ public final class WalReplayer {
      */
     private @Nullable KeptRecord keepAsSuspect(WalSegmentScan scan, long ordinal)
             throws RecoveryException {
-        WalRecordMetadata metadata = WalRecordMetadata.of(scan, ordinal);
+        WalRecordMetadata metadata = scan.metadata(ordinal);
         if (metadata == null) {
             // Mark the previous entry as suspect instead, so that a leader resends from there.
-            suspectFrom = Math.min(suspectFrom, Math.max(base + 1, lastIndex()));
+            log.suspectLastEntry();
             warn(
                     Finding.Effect.SUSPECT,
                     scan,
@@ -353,19 +228,9 @@ public final class WalReplayer {
         boolean entry = metadata.type().isEntry();
         WalRecordType type = entry ? WalRecordType.FAULTY : metadata.type();
         int size = entry && metadata.type() != WalRecordType.FAULTY ? metadata.length() : 0;
-        KeptRecord kept =
-                new KeptRecord(
-                        ordinal,
-                        type,
-                        metadata.index(),
-                        metadata.term(),
-                        size,
-                        UNKNOWN_CHAIN,
-                        null,
-                        metadata.offset(),
-                        metadata.end());
+        KeptRecord kept = KeptRecord.of(metadata, type, size, UNKNOWN_CHAIN, null);
         apply(scan, kept);
-        damage.addPlaceholder(toHole(kept, null, false, describe(scan, ordinal)));
+        log.damage.addPlaceholder(toHole(kept, null, false, describe(scan, ordinal)));
         chain = UNKNOWN_CHAIN;
         return kept;
     }
@@ -381,73 +246,61 @@ public final class WalReplayer {
             return;
         }
         String where = describe(scan, ordinal);
-        WalRecordMetadata metadata = WalRecordMetadata.of(scan, ordinal);
+        WalRecordMetadata metadata = scan.metadata(ordinal);
         if (metadata != null) {
-            kept.add(keepDamaged(scan, ordinal, metadata, metadata.type(), where));
+            WalRecordType type = metadata.type();
+            int size = type.kind() == null ? 0 : metadata.length();
+            KeptRecord damaged = KeptRecord.of(metadata, type, size, UNKNOWN_CHAIN, null);
+            kept.add(keepDamaged(scan, damaged, type, where));
             return;
         }
         int offset = kept.isEmpty() ? scan.segment.recordsStart() : kept.getLast().end();
         if (ordinal >= inferredBefore) {
             UnnamedRecords unnamed =
                     UnnamedRecords.infer(
-                            scan, ordinal, provenOrdinal, lastIndex(), termAt(lastIndex()));
+                            scan, ordinal, provenOrdinal, log.lastIndex(), log.lastTerm());
             if (unnamed == null || ordinal >= strictFrom) {
                 throw notReplayable(where);
             }
             inferredBefore = unnamed.nextOrdinal();
-            while (lastIndex() < unnamed.lastIndex()) {
-                WalRecordMetadata entry =
-                        new WalRecordMetadata(
+            while (log.lastIndex() < unnamed.lastIndex()) {
+                KeptRecord entry =
+                        KeptRecord.inferred(
+                                ordinal,
                                 WalRecordType.COMMAND,
-                                lastIndex() + 1,
-                                termAt(lastIndex()),
-                                0,
+                                log.lastIndex() + 1,
+                                log.lastTerm(),
                                 offset);
-                kept.add(keepDamaged(scan, ordinal, entry, null, where));
+                kept.add(keepDamaged(scan, entry, null, where));
             }
         }
         // What else the record held has no effect on the log.
-        WalRecordMetadata nothing = new WalRecordMetadata(WalRecordType.MARK, 0, 0, 0, offset);
-        kept.add(keepDamaged(scan, ordinal, nothing, null, where));
+        KeptRecord nothing = KeptRecord.inferred(ordinal, WalRecordType.MARK, 0, 0, offset);
+        kept.add(keepDamaged(scan, nothing, null, where));
     }
 
     /**
      * Applies what is known of a corrupt record.
      *
-     * @param knownType null if {@code metadata} was inferred, so that its type and size are made up
+     * @param knownType null if {@code kept} was inferred, so that its type and size are made up
      */
     private KeptRecord keepDamaged(
-            WalSegmentScan scan,
-            long ordinal,
-            WalRecordMetadata metadata,
-            @Nullable WalRecordType knownType,
-            String where)
+            WalSegmentScan scan, KeptRecord kept, @Nullable WalRecordType knownType, String where)
             throws RecoveryException {
-        boolean placeholder = metadata.type() == WalRecordType.FAULTY;
-        if (ordinal >= strictFrom
-                && metadata.type().kind() != null
-                && metadata.index() > snapshotIndex()
-                && repairedCopy(metadata.index(), metadata.term()) == null) {
+        boolean placeholder = kept.type() == WalRecordType.FAULTY;
+        if (kept.ordinal() >= strictFrom
+                && kept.type().kind() != null
+                && kept.index() > log.snapshotIndex()
+                && repairedCopy(kept) == null) {
             throw notReplayable(where);
         }
-        KeptRecord kept =
-                new KeptRecord(
-                        ordinal,
-                        metadata.type(),
-                        metadata.index(),
-                        metadata.term(),
-                        metadata.type().kind() == null ? 0 : metadata.length(),
-                        UNKNOWN_CHAIN,
-                        null,
-                        metadata.offset(),
-                        knownType == null ? metadata.offset() : metadata.end());
         apply(scan, kept);
         chain = UNKNOWN_CHAIN;
         ReplayedDamage.Hole hole = toHole(kept, knownType, !placeholder, where);
         if (placeholder) {
-            damage.addPlaceholder(hole);
+            log.damage.addPlaceholder(hole);
         } else {
-            damage.addHole(hole);
+            log.damage.addHole(hole);
         }
         return kept;
     }
@@ -464,7 +317,7 @@ public final class WalReplayer {
             throws RecoveryException {
         DamagedEntry entry = null;
         if (kept.type().isEntry()) {
-            Payload copy = repairedCopy(kept.index(), kept.term());
+            Payload copy = repairedCopy(kept);
             if (copy == null) {
                 boolean mayBeConfiguration =
                         knownType != WalRecordType.COMMAND && knownType != WalRecordType.NO_OP;
@@ -472,105 +325,30 @@ public final class WalReplayer {
                         new DamagedEntry(
                                 kept.index(), kept.term(), wasDurable, mayBeConfiguration, where);
             } else {
-                sizes[(int) (kept.index() - base) - 1] = copy.size();
-                if (copy.kind() == Payload.Kind.CONFIGURATION) {
-                    configurations.put(kept.index(), decode(copy.bytes(), where));
-                }
+                log.restore(kept.index(), copy, where);
             }
         }
         return new ReplayedDamage.Hole(kept.ordinal(), knownType, entry, where);
     }
 
-    private @Nullable Payload repairedCopy(long index, long term) {
-        RepairFiles.Entry copy = repairs.read(index, false);
-        return copy != null && copy.term() == term ? copy.payload() : null;
+    private @Nullable Payload repairedCopy(KeptRecord kept) {
+        RepairFiles.Entry copy = repairs.read(kept.index(), false);
+        return copy != null && copy.term() == kept.term() ? copy.payload() : null;
     }
 
     private void apply(WalSegmentScan scan, KeptRecord kept) throws RecoveryException {
-        switch (kept.type()) {
-            case NO_OP, COMMAND, CONFIGURATION, FAULTY -> {
-                if (kept.index() <= lastIndex()) {
-                    replaceSuspect(scan, kept);
-                } else {
-                    add(scan, kept);
-                }
-            }
-
-            case TRUNCATE -> {
-                require(scan, kept, kept.index() >= base && kept.index() <= lastIndex());
-                truncateAfter(kept.index());
-            }
-            case MARK -> {
-                bootEpoch = Math.max(bootEpoch, kept.term());
-                voteSequence = Math.max(voteSequence, kept.index());
-            }
-            // A later SUSPECT record may name a higher index if a snapshot covers the entries
-            // between.
-            case SUSPECT ->
-                    suspectFrom = kept.index() > lastIndex() ? Long.MAX_VALUE : kept.index();
-            case RESET -> {
-                require(scan, kept, kept.index() > 0 && kept.term() > 0);
-                count = 0;
-                configurations.clear();
-                damage.truncateAfter(0);
-                base = kept.index();
-                baseTerm = kept.term();
-                suspectFrom = Long.MAX_VALUE;
-            }
-        }
-        lastOrdinal = kept.ordinal();
-        lastSegment = scan;
-    }
-
-    /** Truncates the log so that it ends at {@code index}. */
-    public void truncateAfter(long index) {
-        count = (int) (index - base);
-        configurations.tailMap(index, false).clear();
-        damage.truncateAfter(index);
-        suspectFrom = suspectFrom > lastIndex() ? Long.MAX_VALUE : suspectFrom;
-    }
-
-    private void add(WalSegmentScan scan, KeptRecord kept) throws RecoveryException {
-        long before = count == 0 ? Math.max(1, baseTerm) : terms[count - 1];
-        boolean continues = kept.index() == lastIndex() + 1 && kept.term() >= before;
-        require(scan, kept, continues && kept.size() >= 0);
-        add(kept.term(), kept.size());
-    }
-
-    /** Appends a configuration entry whose payload has {@code size} bytes. */
-    public void appendConfiguration(long term, Members members, int size) {
-        add(term, size);
-        configurations.put(lastIndex(), members);
-    }
-
-    private void add(long term, int size) {
-        if (count == terms.length) {
-            terms = Arrays.copyOf(terms, 2 * count);
-            sizes = Arrays.copyOf(sizes, 2 * count);
-        }
-        terms[count] = term;
-        sizes[count] = size;
-        count++;
-    }
-
-    /** Applies a leader's resend of the first suspect entry; the entries after it stay suspect. */
-    private void replaceSuspect(WalSegmentScan scan, KeptRecord kept) throws RecoveryException {
-        require(scan, kept, kept.index() <= suspectFrom && kept.index() > base);
-        int at = (int) (kept.index() - base) - 1;
-        require(scan, kept, kept.term() == terms[at]);
-        sizes[at] = kept.size();
-        damage.onReplaced(kept.index());
-        suspectFrom = kept.index() < lastIndex() ? kept.index() + 1 : Long.MAX_VALUE;
-    }
-
-    private void require(WalSegmentScan scan, KeptRecord kept, boolean condition)
-            throws RecoveryException {
-        if (!condition) {
+        if (!log.apply(kept)) {
             throw new RecoveryException(
                     describe(scan, kept.ordinal())
                             + ": does not continue a log that ends at index "
-                            + lastIndex());
+                            + log.lastIndex());
         }
+        if (kept.type() == WalRecordType.MARK) {
+            bootEpoch = Math.max(bootEpoch, kept.term());
+            voteSequence = Math.max(voteSequence, kept.index());
+        }
+        lastOrdinal = kept.ordinal();
+        lastSegment = scan;
     }
 
     private void warn(Finding.Effect effect, WalSegmentScan scan, long ordinal, String what) {
@@ -579,7 +357,7 @@ public final class WalReplayer {
 
     /** Describes a record for a message: file, offset and index. */
     private String describe(WalSegmentScan scan, long ordinal) {
-        WalRecordMetadata metadata = WalRecordMetadata.of(scan, ordinal);
+        WalRecordMetadata metadata = scan.metadata(ordinal);
         if (metadata == null) {
             // A record before this segment's first was at the end of the previous one.
             WalSegmentScan holder =
@@ -587,9 +365,9 @@ public final class WalReplayer {
             return "%s at offset %d: record %d, after entry %d"
                     .formatted(
                             holder.segment.file,
-                            WalRecordMetadata.offset(holder, ordinal),
+                            holder.offsetOf(ordinal),
                             ordinal,
-                            lastIndex());
+                            log.lastIndex());
         }
         return "%s at offset %d: record %d, %s with index %d and term %d"
                 .formatted(
@@ -637,146 +415,8 @@ public final class WalReplayer {
         return voteSequence;
     }
 
-    public Entries log() {
-        return Entries.of(
-                        base + 1,
-                        Arrays.copyOf(terms, count),
-                        Sizes.of(Arrays.copyOf(sizes, count)))
-                .with(configurations);
-    }
-
-    /** The term of the last compacted entry; 0 if there is none. */
-    public long prevTerm() {
-        return baseTerm;
-    }
-
-    /** Empties the log; it continues after {@code snapshot}. */
-    public void reset(Manifest snapshot) {
-        base = snapshot.index();
-        baseTerm = snapshot.term();
-        count = 0;
-        damage.truncateAfter(0);
-        configurations.clear();
-        suspectFrom = Long.MAX_VALUE;
-    }
-
-    /**
-     * Stops suspecting the entries that {@code snapshot} covers; returns whether there were any.
-     */
-    public boolean clearSuspicionUpTo(Manifest snapshot) {
-        boolean suspect = suspectFrom <= snapshot.index() && suspectFrom <= lastIndex();
-        if (suspect) {
-            suspectFrom = snapshot.index() < lastIndex() ? snapshot.index() + 1 : Long.MAX_VALUE;
-        }
-        return suspect;
-    }
-
-    /** Starts the log after the last damaged entry that {@code covering} includes, if any. */
-    void dropDamageUpTo(@Nullable Manifest covering) {
-        long last =
-                covering != null && continuesFrom(covering) ? damage.dropUpTo(covering.index()) : 0;
-        if (last > base) {
-            int dropped = (int) (last - base);
-            baseTerm = termAt(last);
-            base = last;
-            count -= dropped;
-            System.arraycopy(terms, dropped, terms, 0, count);
-            System.arraycopy(sizes, dropped, sizes, 0, count);
-            configurations.headMap(last, true).clear();
-        }
-    }
-
     /** From {@code ordinal} on, a damaged entry that no snapshot covers ends the replay. */
     void refuseDamageFrom(long ordinal) {
         strictFrom = Math.min(strictFrom, ordinal);
-    }
-
-    /** The first fsynced record whose entry the log needs and lacks; null if there is none. */
-    ReplayedDamage.@Nullable Hole firstHole() {
-        return damage.firstHoleAfter(snapshotIndex());
-    }
-
-    /** Whether another member may have a copy of a damaged entry. A learner may. */
-    boolean mayHavePeers() throws RecoveryException {
-        Members members = members();
-        return !forcingNewCluster
-                && (!isAlone() || (members != null && !members.learners().isEmpty()));
-    }
-
-    /** Whether a damaged entry may be a later configuration than {@link #members}. */
-    boolean mayLackConfiguration() {
-        return damage.after(latestConfigurationIndex()).stream()
-                .anyMatch(DamagedEntry::mayBeConfiguration);
-    }
-
-    private long latestConfigurationIndex() {
-        long inLog = configurations.isEmpty() ? 0 : configurations.lastKey();
-        return newestManifest == null ? inLog : Math.max(inLog, newestManifest.index());
-    }
-
-    /** The damaged entries that no snapshot covers. */
-    public List<DamagedEntry> damagedEntries() {
-        return damage.after(snapshotIndex());
-    }
-
-    void reportDamage(FindingCollector to) {
-        damage.report(snapshotIndex(), to);
-    }
-
-    /** Whether the log holds the last entry of {@code manifest}, or starts directly after it. */
-    boolean continuesFrom(Manifest manifest) {
-        long index = manifest.index();
-        return index >= base && index <= lastIndex() && termAt(index) == manifest.term();
-    }
-
-    private long snapshotIndex() {
-        return snapshot == null ? 0 : snapshot.index();
-    }
-
-    private long termAt(long index) {
-        return index == base ? baseTerm : terms[(int) (index - base) - 1];
-    }
-
-    /** Whether this member is known to be the only voter. */
-    private boolean isAlone() throws RecoveryException {
-        if (forcingNewCluster || mayHideConfiguration()) {
-            return forcingNewCluster;
-        }
-        if (damage.hasConfigurationAfter(latestConfigurationIndex())) {
-            return false;
-        }
-        Members members = members();
-        if (members == null || members.voters().isEmpty()) {
-            return startedAlone;
-        }
-        return members.voters().size() == 1 && !members.isJoint();
-    }
-
-    /** Decides whether the member continues from this log or from the newest snapshot. */
-    public RecoverySource chooseSource() throws RecoveryException {
-        if (snapshot == null) {
-            return RecoverySource.of(false, base > 0, false, false, false, false, isAlone());
-        }
-        long index = snapshot.index();
-        boolean reaches = index >= base && index <= lastIndex();
-        boolean first = index == base;
-        boolean same =
-                reaches && snapshot.term() == (first ? baseTerm : terms[(int) (index - base) - 1]);
-        return RecoverySource.of(true, base > 0, index < base, reaches, same, first, isAlone());
-    }
-
-    /** The last index of the log. */
-    private long lastIndex() {
-        return base + count;
-    }
-
-    /** The first suspect index, or the index after the end of the log. */
-    public long suspectFrom() {
-        return Math.min(resendFrom(), damage.firstAfter(snapshotIndex()));
-    }
-
-    /** Like {@link #suspectFrom}, without the entries that an intact copy would repair. */
-    public long resendFrom() {
-        return Math.min(suspectFrom, lastIndex() + 1);
     }
 }

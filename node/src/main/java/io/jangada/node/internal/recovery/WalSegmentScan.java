@@ -7,6 +7,7 @@ import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordIdentifier;
+import io.jangada.node.internal.wal.WalRecordMetadata;
 import io.jangada.node.internal.wal.WalSegment;
 import io.jangada.node.storage.Disk;
 import io.jangada.raft.Bytes;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /**
  * The records and identifiers that can be read from one segment file, sorted by ordinal. The scan
@@ -55,10 +57,10 @@ public final class WalSegmentScan {
      *
      * @param intact whether the payload matches its checksum
      * @param payloadCrc the stored payload checksum; meaningful only if {@code intact}
-     * @param firstOrdinal the first four bytes of the payload; 0 if it is shorter
+     * @param firstInt the first four bytes of the payload; 0 if it is shorter
      */
     public record ScannedRecord(
-            WalRecordHeader header, boolean intact, int payloadCrc, int firstOrdinal) {
+            WalRecordHeader header, boolean intact, int payloadCrc, int firstInt) {
         public long ordinal() {
             return header.ordinal();
         }
@@ -69,9 +71,11 @@ public final class WalSegmentScan {
      *
      * @param near an ordinal close to those in the file
      */
-    public static WalSegmentScan read(Disk disk, WalSegment segment, StorageId storageId, long near)
-            throws IOException {
-        return read(disk, segment, window(disk, segment), storageId, near);
+    public static WalSegmentScan read(
+            Disk disk, String file, long number, StorageId storageId, long near)
+            throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
+        WalSegment segment = readHeader(disk, file, number, storageId);
+        return read(disk, segment, new FileWindow(disk, file, segment.bytes), storageId, near);
     }
 
     /** Scans a segment through a {@code window} that may already have read part of it. */
@@ -88,16 +92,6 @@ public final class WalSegmentScan {
         return scan;
     }
 
-    static FileWindow window(Disk disk, WalSegment segment) throws IOException {
-        return new FileWindow(disk, segment.file, segment.bytes);
-    }
-
-    /** Reads the header of segment {@code number}. */
-    public static WalSegment readHeader(Disk disk, long number, StorageId storageId)
-            throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
-        return readHeader(disk, FileLayout.segmentFile(number), number, storageId);
-    }
-
     /** Reads the header of segment {@code number} from a file that may have been renamed. */
     static WalSegment readHeader(Disk disk, String file, long number, StorageId storageId)
             throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
@@ -105,9 +99,7 @@ public final class WalSegmentScan {
         if (block == null) {
             throw new RecoveryException(file + " at offset 0: the segment header is corrupt");
         }
-        if (block.clusterId() != storageId.clusterId()
-                || block.incarnation() != storageId.incarnation()
-                || block.sequence() != number) {
+        if (!block.storageId().equals(storageId) || block.sequence() != number) {
             throw new RecoveryException(
                     file + " at offset 0: the segment header belongs to another file or member");
         }
@@ -264,15 +256,23 @@ public final class WalSegmentScan {
     }
 
     @Nullable ScannedRecord find(long ordinal) {
+        return search(records, ScannedRecord::ordinal, ordinal);
+    }
+
+    public @Nullable WalRecordIdentifier identifier(long ordinal) {
+        return search(identifiers, WalRecordIdentifier::ordinal, ordinal);
+    }
+
+    private static <T> @Nullable T search(List<T> sorted, ToLongFunction<T> key, long ordinal) {
         int low = 0;
-        int high = records.size() - 1;
+        int high = sorted.size() - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            ScannedRecord found = records.get(middle);
-            if (found.ordinal() == ordinal) {
-                return found;
+            long found = key.applyAsLong(sorted.get(middle));
+            if (found == ordinal) {
+                return sorted.get(middle);
             }
-            if (found.ordinal() < ordinal) {
+            if (found < ordinal) {
                 low = middle + 1;
             } else {
                 high = middle - 1;
@@ -281,22 +281,20 @@ public final class WalSegmentScan {
         return null;
     }
 
-    public @Nullable WalRecordIdentifier identifier(long ordinal) {
-        int low = 0;
-        int high = identifiers.size() - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            WalRecordIdentifier found = identifiers.get(middle);
-            if (found.ordinal() == ordinal) {
-                return found;
-            }
-            if (found.ordinal() < ordinal) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
+    /** The header of a record that may be corrupt or, failing that, its identifier. */
+    @Nullable WalRecordMetadata metadata(long ordinal) {
+        ScannedRecord found = find(ordinal);
+        return found != null ? found.header() : identifier(ordinal);
+    }
+
+    /** The offset of a record or, if that is unknown, the end of the record before it. */
+    int offsetOf(long ordinal) {
+        WalRecordMetadata metadata = metadata(ordinal);
+        if (metadata != null) {
+            return metadata.offset();
         }
-        return null;
+        WalRecordMetadata before = metadata(ordinal - 1);
+        return before != null ? before.end() : segment.recordsStart();
     }
 
     /** Whether the sector at {@code offset} is readable and all zeros. */
@@ -322,9 +320,8 @@ public final class WalSegmentScan {
 
     /** Reads and verifies again the payload of a record that the scan found intact. */
     Bytes payload(WalRecordHeader header) throws IOException {
-        int at = window.seek(header.payloadOffset(), header.length() + 4);
-        ByteBuffer bytes = window.bytes();
-        if (FileLayout.crc(bytes, at, header.length()) != bytes.getInt(at + header.length())) {
+        Bytes payload = header.readPayload(window);
+        if (payload == null) {
             throw new IOException(
                     segment.file
                             + " at offset "
@@ -332,28 +329,16 @@ public final class WalSegmentScan {
                             + ": the payload passed its checksum on the first read and fails it"
                             + " now");
         }
-        return Bytes.copyOf(bytes.slice(at, header.length()));
+        return payload;
     }
 
-    /**
-     * Passes the bytes from {@code offset} to the last non-zero byte to {@code reader}, in pieces.
-     */
-    public void forEachPiece(int offset, PieceReader reader) throws IOException {
+    /** Writes the bytes from {@code offset} to the last non-zero byte into {@code file}. */
+    public void copyTo(Disk disk, String file, int offset) throws IOException {
         int end = end();
         for (int at = offset; at < end; at += FileLayout.BLOCK) {
             int length = Math.min(FileLayout.BLOCK, end - at);
-            reader.read(at - offset, piece(at, length));
+            disk.write(file, at - offset, window.slice(at, length));
         }
-    }
-
-    private ByteBuffer piece(int offset, int length) {
-        int at = window.seek(offset, length);
-        return window.bytes().slice(at, length);
-    }
-
-    /** Receives a piece of the file and its position relative to the first piece. */
-    public interface PieceReader {
-        void read(int position, ByteBuffer piece) throws IOException;
     }
 
     /** The offset after the last non-zero byte. */

@@ -30,18 +30,18 @@ public final class SnapshotDraft {
     public final SnapshotFiles files;
 
     /** The target manifest; null for a local snapshot until all its data is written. */
-    public @Nullable Manifest manifest;
+    private @Nullable Manifest manifest;
 
     /** The chunks that are on disk and intact. */
     public final BitSet presentChunks = new BitSet();
 
-    public Phase phase;
+    public Phase phase = Phase.WRITING;
 
     private final Disk disk;
     private final StorageId storageId;
     private final Bytes members;
     private final int chunkBytes;
-    private final boolean received;
+    private boolean received;
 
     /**
      * For a local snapshot, the incomplete last chunk. Grows on demand, as most snapshots are
@@ -72,22 +72,27 @@ public final class SnapshotDraft {
         this.files = files;
         this.members = members;
         this.chunkBytes = chunkBytes;
-        this.received = false;
         this.buffer = ByteBuffer.allocate(Math.min(chunkBytes, BUFFER_BYTES_MIN));
-        this.phase = Phase.WRITING;
     }
 
     /** Starts a download; {@code resume} says whether an earlier run left a partial file. */
     public SnapshotDraft(Disk disk, StorageId storageId, Manifest manifest, boolean resume) {
-        this.disk = disk;
-        this.storageId = storageId;
-        this.files = new SnapshotFiles(manifest.index(), manifest.term());
+        this(
+                disk,
+                storageId,
+                new SnapshotFiles(manifest),
+                manifest.members(),
+                manifest.chunkBytes());
         this.manifest = manifest;
-        this.members = manifest.members();
-        this.chunkBytes = manifest.chunkBytes();
         this.received = true;
-        this.buffer = ByteBuffer.allocate(0);
         this.phase = resume ? Phase.RESUMING : Phase.WRITING;
+    }
+
+    public Manifest manifest() {
+        if (manifest == null) {
+            throw new IllegalStateException("the snapshot has no manifest until it is finished");
+        }
+        return manifest;
     }
 
     public boolean isReceived() {
@@ -118,11 +123,11 @@ public final class SnapshotDraft {
     }
 
     /** Stores a received chunk; returns false if it does not match the manifest. */
-    public boolean put(Manifest expected, int number, Bytes contents) throws IOException {
+    public boolean put(int number, Bytes contents) throws IOException {
         ByteBuffer source = contents.buffer();
         if (number < 0
-                || number >= expected.chunks()
-                || !ManifestCodec.matchesChunk(expected, number, source)) {
+                || number >= manifest().chunks()
+                || !ManifestCodec.matchesChunk(manifest(), number, source)) {
             return false;
         }
         write(number, source);
@@ -153,14 +158,14 @@ public final class SnapshotDraft {
     }
 
     /** Does one bounded step; returns true when no work is left for now. */
-    public boolean doWork(Manifest expected) throws IOException {
+    public boolean doWork() throws IOException {
         switch (phase) {
             case WRITING -> {
                 return true;
             }
             case RESUMING -> {
-                if (nextChunk < expected.chunks()) {
-                    presentChunks.set(nextChunk, isChunkIntact(expected, nextChunk));
+                if (nextChunk < manifest().chunks()) {
+                    presentChunks.set(nextChunk, isChunkIntact(nextChunk));
                     nextChunk++;
                     return false;
                 }
@@ -173,9 +178,9 @@ public final class SnapshotDraft {
                 phase = Phase.VERIFYING;
             }
             case VERIFYING -> {
-                if (nextChunk == expected.chunks()) {
+                if (nextChunk == manifest().chunks()) {
                     phase = Phase.PUBLISHING;
-                } else if (!isChunkIntact(expected, nextChunk++)) {
+                } else if (!isChunkIntact(nextChunk++)) {
                     throw new IOException(
                             files.partialFile()
                                     + ": chunk "
@@ -186,22 +191,14 @@ public final class SnapshotDraft {
             case PUBLISHING -> {
                 disk.rename(files.partialFile(), files.dataFile());
                 disk.forceDirectory();
-                files.publish(disk, storageId, expected);
+                files.publish(disk, storageId, manifest());
                 return true;
             }
         }
         return false;
     }
 
-    private boolean isChunkIntact(Manifest expected, int number) {
-        ByteBuffer found =
-                files.readChunk(
-                        disk,
-                        storageId,
-                        files.partialFile(),
-                        number,
-                        chunkBytes,
-                        expected.chunkSize(number));
-        return found != null && ManifestCodec.matchesChunk(expected, number, found);
+    private boolean isChunkIntact(int number) {
+        return files.readChunk(disk, storageId, files.partialFile(), manifest(), number) != null;
     }
 }

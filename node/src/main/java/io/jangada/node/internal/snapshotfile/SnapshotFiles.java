@@ -38,6 +38,10 @@ public record SnapshotFiles(long index, long term, boolean checkpoint) {
         this(index, term, false);
     }
 
+    public SnapshotFiles(Manifest manifest) {
+        this(manifest.index(), manifest.term());
+    }
+
     SnapshotFiles withCheckpoint(boolean isCheckpoint) {
         return new SnapshotFiles(index, term, isCheckpoint);
     }
@@ -125,10 +129,11 @@ public record SnapshotFiles(long index, long term, boolean checkpoint) {
 
     /** Reads a chunk; returns null if it is missing or corrupt. */
     @Nullable ByteBuffer readChunk(
-            Disk disk, StorageId storageId, String from, int number, int chunkBytes, int size) {
+            Disk disk, StorageId storageId, String from, Manifest manifest, int number) {
+        int size = manifest.chunkSize(number);
         ByteBuffer framed = ByteBuffer.allocate(size + 4);
         try {
-            disk.read(from, (long) number * stride(chunkBytes), framed);
+            disk.read(from, (long) number * stride(manifest.chunkBytes()), framed);
         } catch (IOException unreadable) {
             return null; // a read error counts as corruption (R14)
         }
@@ -136,8 +141,9 @@ public record SnapshotFiles(long index, long term, boolean checkpoint) {
             return null;
         }
         ByteBuffer contents = framed.flip().slice(0, size);
-        int crc = saltedCrc(ManifestCodec.crc(contents), number, storageId);
-        return framed.getInt(size) == crc ? contents : null;
+        int crc = ManifestCodec.crc(contents);
+        boolean intact = framed.getInt(size) == saltedCrc(crc, number, storageId);
+        return intact && crc == manifest.checksums().get(number) ? contents : null;
     }
 
     /** The number of the first corrupt chunk; negative if all are intact. */
@@ -153,10 +159,7 @@ public record SnapshotFiles(long index, long term, boolean checkpoint) {
     /** Reads a chunk of a complete snapshot; returns null if it is corrupt. */
     public @Nullable ByteBuffer readVerifiedChunk(
             Disk disk, StorageId storageId, Manifest manifest, int number) {
-        int size = manifest.chunkSize(number);
-        ByteBuffer found =
-                readChunk(disk, storageId, dataFile(), number, manifest.chunkBytes(), size);
-        return found != null && ManifestCodec.matchesChunk(manifest, number, found) ? found : null;
+        return readChunk(disk, storageId, dataFile(), manifest, number);
     }
 
     /** The message for a corrupt chunk, with file and offset. */
@@ -209,8 +212,6 @@ public record SnapshotFiles(long index, long term, boolean checkpoint) {
     public record ManifestCopies(
             @Nullable Manifest manifest, int corruptCopy, boolean checkpoint) {}
 
-    private record Copy(Manifest manifest, boolean checkpoint) {}
-
     /** The manifest of the corrupt snapshot that was set aside last; null if none is intact. */
     static @Nullable Manifest readSetAsideManifest(
             Disk disk, StorageId storageId, List<String> files)
@@ -227,31 +228,25 @@ public record SnapshotFiles(long index, long term, boolean checkpoint) {
         return null;
     }
 
-    public ManifestCopies readManifest(Disk disk, StorageId storageId)
-            throws IOException, MetadataBlock.NewerFormatException {
-        return readManifest(disk, storageId, manifestFile());
-    }
-
-    private ManifestCopies readManifest(Disk disk, StorageId storageId, String file)
+    public ManifestCopies readManifest(Disk disk, StorageId storageId, String file)
             throws IOException, MetadataBlock.NewerFormatException {
         long size = disk.size(file);
         long bytes = size / 2;
         if (size == 0 || size % (2 * FileLayout.BLOCK) != 0 || bytes > 1 << 20) {
             return new ManifestCopies(null, 0, false);
         }
-        Copy first = readCopy(disk, storageId, file, 0, (int) bytes);
-        Copy second = readCopy(disk, storageId, file, 1, (int) bytes);
-        Copy intact = first == null ? second : first;
-        if (intact == null) {
-            return new ManifestCopies(null, 0, false);
+        ManifestCopies first = readCopy(disk, storageId, file, 0, (int) bytes);
+        ManifestCopies second = readCopy(disk, storageId, file, 1, (int) bytes);
+        if (first == null) {
+            return second == null ? new ManifestCopies(null, 0, false) : second;
         }
-        return new ManifestCopies(
-                intact.manifest(),
-                first == null ? 0 : second == null ? 1 : -1,
-                intact.checkpoint());
+        return second == null
+                ? first
+                : new ManifestCopies(first.manifest(), -1, first.checkpoint());
     }
 
-    private @Nullable Copy readCopy(
+    /** Returns the result as if the other copy were corrupt; null if this one is. */
+    private @Nullable ManifestCopies readCopy(
             Disk disk, StorageId storageId, String file, int copyNumber, int bytes)
             throws MetadataBlock.NewerFormatException {
         ByteBuffer copy = ByteBuffer.allocate(bytes);
@@ -278,7 +273,8 @@ public record SnapshotFiles(long index, long term, boolean checkpoint) {
         }
         Manifest manifest = version == 0 ? null : ManifestCodec.decode(encoded, version);
         return manifest != null && manifest.index() == index && manifest.term() == term
-                ? new Copy(manifest, version == ManifestCodec.CHECKPOINT_VERSION)
+                ? new ManifestCopies(
+                        manifest, 1 - copyNumber, version == ManifestCodec.CHECKPOINT_VERSION)
                 : null;
     }
 

@@ -113,7 +113,8 @@ public final class SnapshotInventory {
 
     private void checkSnapshot(SnapshotFiles named, List<String> files, FindingCollector findings)
             throws IOException, MetadataBlock.NewerFormatException {
-        SnapshotFiles.ManifestCopies copies = named.readManifest(disk, storageId);
+        SnapshotFiles.ManifestCopies copies =
+                named.readManifest(disk, storageId, named.manifestFile());
         SnapshotFiles snapshot = named.withCheckpoint(copies.checkpoint());
         if (snapshot.checkpoint()) {
             checkpoints.add(snapshot);

@@ -98,24 +98,38 @@ public final class IdentityFile {
             return body.flip();
         }
 
-        public DualCopyFile.Contents toContents(long sequence) {
+        public MetadataBlock toBlock(long sequence) {
             int version =
                     forcedCluster != null
                             ? FORMAT_FORCED_CLUSTER
                             : base == null ? FORMAT_PLAIN : FORMAT_WITH_BASE;
-            return new DualCopyFile.Contents(
-                    MetadataBlock.Kind.IDENTITY, version, storageId(), sequence, encode());
+            return new MetadataBlock(
+                    MetadataBlock.Kind.IDENTITY, version, 0, storageId(), sequence, encode());
         }
 
-        /** Returns a copy with another identity and last segment. */
-        public Content with(Identity next, long segment) {
-            return new Content(next, segment, watermark, base, forcedCluster);
+        /** Returns a copy with another boot epoch. */
+        public Content withBootEpoch(long bootEpoch) {
+            Identity next = identityWith(identity.clusterId(), bootEpoch);
+            return new Content(next, lastSegment, watermark, base, forcedCluster);
+        }
+
+        private Identity identityWith(long clusterId, long bootEpoch) {
+            return new Identity(
+                    clusterId,
+                    identity.memberId(),
+                    identity.incarnation(),
+                    bootEpoch,
+                    identity.initialCluster());
+        }
+
+        /** Returns a copy with another last segment, watermark and base. */
+        public Content withLog(long segment, long durable, @Nullable WalBase start) {
+            return new Content(identity, segment, durable, start, forcedCluster);
         }
 
         /** Returns a copy in format 2 or later. */
         public Content withBase() {
-            WalBase some = base == null ? WalBase.NONE : base;
-            return new Content(identity, lastSegment, watermark, some, forcedCluster);
+            return withLog(lastSegment, watermark, base == null ? WalBase.NONE : base);
         }
 
         /**
@@ -123,24 +137,15 @@ public final class IdentityFile {
          * in the log.
          */
         public Content withForcedCluster(long clusterId) {
-            Identity next =
-                    new Identity(
-                            clusterId,
-                            identity.memberId(),
-                            identity.incarnation(),
-                            identity.bootEpoch(),
-                            identity.initialCluster());
+            Identity next = identityWith(clusterId, identity.bootEpoch());
             ForcedClusterRecord current = forcedCluster;
             long before =
                     current == null || current.completed()
                             ? identity.clusterId()
                             : current.previousClusterId();
-            return new Content(
-                    next,
-                    lastSegment,
-                    watermark,
-                    base == null ? WalBase.NONE : base,
-                    new ForcedClusterRecord(storageId().clusterId(), before, false));
+            ForcedClusterRecord begun =
+                    new ForcedClusterRecord(storageId().clusterId(), before, false);
+            return new Content(next, lastSegment, watermark, base, begun).withBase();
         }
 
         private @Nullable ForcedClusterRecord completedForcedCluster() {
@@ -184,9 +189,9 @@ public final class IdentityFile {
             boolean forced = block.version() == FORMAT_FORCED_CLUSTER;
             return new Content(
                     new Identity(
-                            forced ? body.getLong(end) : block.clusterId(),
+                            forced ? body.getLong(end) : block.storageId().clusterId(),
                             new ServerId(body.getLong(0)),
-                            block.incarnation(),
+                            block.storageId().incarnation(),
                             body.getLong(8),
                             new String(text, StandardCharsets.UTF_8)),
                     body.getLong(16),
@@ -194,7 +199,7 @@ public final class IdentityFile {
                     base(block, PLAIN_BYTES + length),
                     forced
                             ? new ForcedClusterRecord(
-                                    block.clusterId(),
+                                    block.storageId().clusterId(),
                                     body.getLong(end + 8),
                                     body.get(end + 16) != 0)
                             : null);
@@ -203,7 +208,7 @@ public final class IdentityFile {
 
     public static IdentityFile create(Disk disk, Identity identity) throws IOException {
         Content content = new Content(identity, 0, 0, null, null);
-        DualCopyFile.create(disk, FILE, content.toContents(1));
+        DualCopyFile.create(disk, FILE, content.toBlock(1));
         return new IdentityFile(disk, content, 1);
     }
 
@@ -217,7 +222,7 @@ public final class IdentityFile {
 
     /** Rewrites both copies durably, {@code first} (0 or 1) before the other. */
     public void write(Content next, int first) throws IOException {
-        DualCopyFile.rewrite(disk, FILE, first, next.toContents(sequence + 1));
+        DualCopyFile.rewrite(disk, FILE, first, next.toBlock(sequence + 1));
         sequence++;
         content = next;
     }
@@ -227,26 +232,13 @@ public final class IdentityFile {
      * This also completes a forced new cluster, whose configuration entry is durable by then.
      */
     public void registerSegment(long number, long watermark) throws IOException {
-        write(
-                new Content(
-                        content.identity(),
-                        number,
-                        watermark,
-                        content.base(),
-                        content.completedForcedCluster()),
-                0);
+        ForcedClusterRecord completed = content.completedForcedCluster();
+        write(new Content(content.identity(), number, watermark, content.base(), completed), 0);
     }
 
     /** Records the new start of the log, and that ordinal {@code watermark} is durable. */
     void writeBase(WalBase base, long watermark) throws IOException {
-        write(
-                new Content(
-                        content.identity(),
-                        content.lastSegment(),
-                        watermark,
-                        base,
-                        content.forcedCluster()),
-                0);
+        write(content.withLog(content.lastSegment(), watermark, base), 0);
     }
 
     /** Where the log starts. */

@@ -2,13 +2,19 @@ package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.snapshotfile.SnapshotInventory;
+import io.jangada.node.storage.DamagedEntry;
+import io.jangada.node.storage.MachinePosition;
+import io.jangada.node.storage.Manifest;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /**
  * The state of a recovered write-ahead log, ready to append to {@code segment} after {@code end}.
  *
  * @param reserve a blank segment for the next start, if there is one
+ * @param machine the position of a durable state machine; null for any other
  */
 public record OpenedWal(
         StorageId storageId,
@@ -20,4 +26,7 @@ public record OpenedWal(
         WalEntryIndex entryIndex,
         WalSegmentBoundaries boundaries,
         SnapshotInventory snapshots,
-        RepairFiles repairs) {}
+        RepairFiles repairs,
+        List<DamagedEntry> damagedEntries,
+        @Nullable Manifest lostSnapshot,
+        @Nullable MachinePosition machine) {}

@@ -66,7 +66,16 @@ public final class RepairFiles {
     }
 
     /** The term and the payload of a copy that was read. */
-    public record Entry(long term, Payload payload) {}
+    public record Entry(long term, Payload payload) {
+        /** Returns null if the record is corrupt or holds no entry. */
+        static @Nullable Entry read(FileWindow window, WalRecordHeader header) {
+            Payload.Kind kind = header.type().kind();
+            Bytes bytes = header.readPayload(window);
+            return kind == null || bytes == null
+                    ? null
+                    : new Entry(header.term(), new Payload(kind, bytes));
+        }
+    }
 
     private record Batch(
             Entries entries, List<Payload> payloads, List<Copy> copies, Runnable durable) {}
@@ -98,28 +107,19 @@ public final class RepairFiles {
         lastIndexes.put(file, 0L);
         int offset = 0;
         while (offset + WalRecordHeader.BYTES <= window.limit) {
-            WalRecordHeader header = intactRecord(window, offset);
-            if (header != null) {
+            WalRecordHeader header = WalRecordHeader.read(window, offset, storageId, SALT);
+            if (header != null && header.hasIntactPayload(window)) {
                 Copy copy = new Copy(header.term());
                 copy.file = file;
                 copy.offset = offset;
                 copies.put(header.index(), copy);
                 lastIndexes.merge(file, header.index(), Math::max);
-            }
-            if (header == null) {
+                offset = header.end();
+            } else {
                 partlyUnreadable.add(file);
+                offset += 8;
             }
-            offset = header == null ? offset + 8 : header.end();
         }
-    }
-
-    private @Nullable WalRecordHeader intactRecord(FileWindow window, int offset) {
-        if (offset + WalRecordHeader.BYTES > window.limit) {
-            return null;
-        }
-        int at = window.seek(offset, WalRecordHeader.BYTES);
-        WalRecordHeader header = WalRecordHeader.read(window.bytes(), at, offset, storageId, SALT);
-        return header != null && WalRunReader.hasIntactPayload(window, header) ? header : null;
     }
 
     /**
@@ -136,21 +136,12 @@ public final class RepairFiles {
         if (inMemory != null) {
             return new Entry(copy.term, inMemory);
         }
-        FileWindow window;
-        try {
-            window =
-                    uncached
-                            ? FileWindow.uncached(disk, copy.file, FileLayout.BLOCK)
-                            : FileWindow.cached(disk, copy.file, FileLayout.BLOCK);
-        } catch (IOException unreadable) {
+        FileWindow window = FileWindow.tryOpen(disk, copy.file, FileLayout.BLOCK, uncached);
+        if (window == null) {
             return null;
         }
-        WalRecordHeader header = intactRecord(window, copy.offset);
-        Payload.Kind kind = header == null ? null : header.type().kind();
-        if (header == null || kind == null || header.index() != index) {
-            return null;
-        }
-        return new Entry(header.term(), new Payload(kind, WalRunReader.payload(window, header)));
+        WalRecordHeader header = WalRecordHeader.read(window, copy.offset, storageId, SALT);
+        return header == null || header.index() != index ? null : Entry.read(window, header);
     }
 
     /**
@@ -235,8 +226,15 @@ public final class RepairFiles {
         ByteBuffer records = ByteBuffer.allocate(bytes);
         int offset = 0;
         for (int i = 0; i < batch.copies.size(); i++) {
-            batch.copies.get(i).offset = offset;
-            offset = encode(records, offset, batch, i);
+            Copy copy = batch.copies.get(i);
+            Payload payload = batch.payloads.get(i);
+            long index = batch.entries.first() + i;
+            WalRecordType type = WalRecordType.of(payload.kind());
+            WalRecordHeader header =
+                    new WalRecordHeader(offset, type, 0, index, copy.term, 0, 0, payload.size(), 0);
+            header.write(records.position(offset), payload.bytes(), storageId, SALT);
+            copy.offset = offset;
+            offset = header.end();
         }
         try {
             disk.create(TMP_FILE, bytes);
@@ -246,20 +244,6 @@ public final class RepairFiles {
         } catch (Disk.NoSpace full) {
             return false;
         }
-    }
-
-    private int encode(ByteBuffer records, int offset, Batch batch, int position) {
-        long index = batch.entries.first() + position;
-        Payload payload = batch.payloads.get(position);
-        Bytes bytes = payload.bytes();
-        WalRecordType type = WalRecordType.of(payload.kind());
-        WalRecordHeader header =
-                new WalRecordHeader(
-                        offset, type, 0, index, batch.entries.term(index), 0, 0, bytes.size(), 0);
-        int unused = WalRecordHeader.write(records, offset, header, storageId, SALT);
-        bytes.writeTo(records.position(header.payloadOffset()));
-        records.putInt(FileLayout.crc(records, header.payloadOffset(), bytes.size()));
-        return header.end();
     }
 
     private void publish(Batch batch, String file) throws IOException {

@@ -1,13 +1,11 @@
 package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.disk.DualCopyFile;
-import io.jangada.node.internal.disk.FailStopLatch;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.disk.WriteTimer;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Lane;
 import io.jangada.raft.HardState;
 import io.jangada.raft.ServerId;
@@ -20,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.LongSupplier;
 
 /**
  * Persists the current term and vote in two copies. Runs on {@link Lane#VOTE}. It writes and fsyncs
@@ -31,30 +28,16 @@ import java.util.function.LongSupplier;
 public final class VoteFile {
     public static final String FILE = "vote";
 
-    private final Disk disk;
-    private final StorageId storageId;
-    private final FailStopLatch latch;
-    private final Journal.Listener listener;
+    private final WalContext wal;
     private final WriteTimer writeTimer;
     private final Queue<HardState> queue = new ConcurrentLinkedQueue<>();
     private List<HardState> saving = List.of();
-    private long sequence;
     private volatile long durableSequence;
 
-    public VoteFile(
-            Disk disk,
-            StorageId storageId,
-            FailStopLatch latch,
-            Journal.Listener listener,
-            long sequence,
-            LongSupplier nanoTime) {
-        this.disk = disk;
-        this.storageId = storageId;
-        this.latch = latch;
-        this.listener = listener;
-        this.sequence = sequence;
-        this.writeTimer = new WriteTimer(nanoTime);
-        this.durableSequence = sequence;
+    VoteFile(WalContext wal) {
+        this.wal = wal;
+        this.writeTimer = new WriteTimer(wal.nanoTime());
+        this.durableSequence = wal.opened().voteSequence();
     }
 
     /**
@@ -65,13 +48,19 @@ public final class VoteFile {
     public record Content(HardState hardState, long watermark) {
         public static final int BYTES = 24;
 
-        ByteBuffer encode() {
+        public MetadataBlock toBlock(StorageId storageId, long sequence) {
             ServerId vote = hardState.votedFor();
-            return ByteBuffer.allocate(BYTES)
-                    .putLong(hardState.currentTerm())
-                    .putLong(vote == null ? 0 : vote.value())
-                    .putLong(watermark)
-                    .flip();
+            ByteBuffer body = ByteBuffer.allocate(BYTES).putLong(hardState.currentTerm());
+            body.putLong(vote == null ? 0 : vote.value()).putLong(watermark).flip();
+            return new MetadataBlock(
+                    MetadataBlock.Kind.VOTE, FileLayout.VERSION, 0, storageId, sequence, body);
+        }
+
+        /** Durably replaces both copies, and {@code best} last. Returns the new sequence number. */
+        public long replace(Disk disk, MetadataBlock best) throws IOException {
+            MetadataBlock next = toBlock(best.storageId(), best.sequence() + 1);
+            DualCopyFile.rewrite(disk, FILE, 1 - best.copy(), next);
+            return next.sequence();
         }
 
         public static Content decode(ByteBuffer body) {
@@ -82,15 +71,9 @@ public final class VoteFile {
         }
     }
 
-    public static DualCopyFile.Contents toContents(
-            StorageId storageId, long sequence, Content content) {
-        return new DualCopyFile.Contents(
-                MetadataBlock.Kind.VOTE, FileLayout.VERSION, storageId, sequence, content.encode());
-    }
-
     public void save(HardState hardState) {
         queue.add(hardState);
-        listener.due(Lane.VOTE);
+        wal.listener().due(Lane.VOTE);
     }
 
     /** How long the two writes in flight have taken so far; 0 if there are none. */
@@ -104,7 +87,7 @@ public final class VoteFile {
     }
 
     public boolean doWork(long durable) {
-        if (!saving.isEmpty() || queue.isEmpty() || latch.hasFailed()) {
+        if (!saving.isEmpty() || queue.isEmpty() || wal.hasFailed()) {
             return false;
         }
         saving = new ArrayList<>();
@@ -118,19 +101,20 @@ public final class VoteFile {
     }
 
     private void write(int copy, Content content) {
-        MetadataBlock block = toContents(storageId, sequence + 1, content).block(copy);
-        Disk.Piece piece = new Disk.Piece((long) copy * MetadataBlock.BYTES, block.encode());
-        disk.submit(
-                new Disk.Operation.Write(FILE, List.of(piece)),
-                failure -> onWritten(copy, content, failure));
+        MetadataBlock block = content.toBlock(wal.storageId(), durableSequence + 1);
+        Disk.Piece piece = new Disk.Piece((long) copy * MetadataBlock.BYTES, block.encode(copy));
+        wal.disk()
+                .submit(
+                        new Disk.Operation.Write(FILE, List.of(piece)),
+                        failure -> onWritten(copy, content, failure));
     }
 
     private void onWritten(int copy, Content content, @Nullable IOException failure) {
-        if (latch.hasFailed()) {
+        if (wal.hasFailed()) {
             return;
         }
         if (failure != null) {
-            latch.fail("write or fsync of " + FILE + " failed", failure);
+            wal.fail("write or fsync of " + FILE + " failed", failure);
             return;
         }
         if (copy == 0) {
@@ -138,13 +122,12 @@ public final class VoteFile {
             return;
         }
         writeTimer.stop();
-        sequence++;
-        durableSequence = sequence;
+        durableSequence = durableSequence() + 1;
         List<HardState> saved = saving;
         saving = List.of();
-        saved.forEach(listener::saved);
+        saved.forEach(wal.listener()::saved);
         if (!queue.isEmpty()) {
-            listener.due(Lane.VOTE);
+            wal.listener().due(Lane.VOTE);
         }
     }
 }

@@ -1,12 +1,8 @@
 package io.jangada.node.internal.wal;
 
-import io.jangada.node.internal.disk.FailStopLatch;
-import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.disk.WriteTimer;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Lane;
-import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
@@ -19,7 +15,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 
 /**
  * Writes queued entries to the write-ahead log with group commit: one batch and one fsync for
@@ -35,16 +30,11 @@ public final class WalAppender {
     /** Idle time after which a MARK record is written to prove that the last batch was fsynced. */
     public static final long PROOF_DELAY_NANOS = 200_000_000L;
 
-    private final Disk disk;
-    private final FailStopLatch latch;
-    private final Journal.Listener listener;
+    private final WalContext wal;
     private final WalSegmentPreallocator preallocator;
     private final VoteFile votes;
-    private final WalEntryIndex entryIndex;
     private final WalSegmentBoundaries boundaries;
     private final WalCompactor compactor;
-    private final Limits limits;
-    private final LongSupplier nanoTime;
     private final WalBatch batch;
     private final WriteTimer writeTimer;
 
@@ -72,30 +62,19 @@ public final class WalAppender {
     private volatile long persistedWrite;
     private volatile long activeBytes;
 
-    /** The other parts of the journal that the appender uses. */
-    public record Collaborators(
-            Disk disk,
-            StorageId origin,
-            FailStopLatch latch,
-            Journal.Listener listener,
+    WalAppender(
+            WalContext wal,
             WalSegmentPreallocator preallocator,
             VoteFile votes,
-            WalCompactor compactor) {}
-
-    public WalAppender(
-            Collaborators collaborators, Limits limits, OpenedWal opened, LongSupplier nanoTime) {
-        this.disk = collaborators.disk;
-        this.latch = collaborators.latch;
-        this.listener = collaborators.listener;
-        this.preallocator = collaborators.preallocator;
-        this.votes = collaborators.votes;
-        this.entryIndex = opened.entryIndex();
+            WalCompactor compactor) {
+        OpenedWal opened = wal.opened();
+        this.wal = wal;
+        this.preallocator = preallocator;
+        this.votes = votes;
+        this.compactor = compactor;
         this.boundaries = opened.boundaries();
-        this.compactor = collaborators.compactor;
-        this.limits = limits;
-        this.nanoTime = nanoTime;
-        this.writeTimer = new WriteTimer(nanoTime);
-        this.batch = new WalBatch(collaborators.origin, limits.batchBytesMax());
+        this.writeTimer = new WriteTimer(wal.nanoTime());
+        this.batch = new WalBatch(wal.storageId(), wal.limits().batchBytesMax());
         this.segment = opened.segment();
         this.chain = opened.end().chain();
         this.durableOrdinal = opened.end().ordinal();
@@ -159,16 +138,12 @@ public final class WalAppender {
     private void enqueue(WriteRequest request) {
         queuedBytes.addAndGet(request.bytes);
         requests.add(request);
-        listener.due(Lane.APPEND);
+        wal.listener().due(Lane.APPEND);
     }
 
     /** Bytes of the appends that are not yet durable. */
     public long queuedBytes() {
         return queuedBytes.get();
-    }
-
-    public boolean isQueueFull() {
-        return queuedBytes.get() > limits.queueBytesMax();
     }
 
     /** Disk bytes used in the active segment. */
@@ -192,14 +167,14 @@ public final class WalAppender {
     }
 
     public boolean doWork() {
-        if (writing || latch.hasFailed()) {
+        if (writing || wal.hasFailed()) {
             return false;
         }
         for (WriteRequest request = requests.poll(); request != null; request = requests.poll()) {
             taken.add(request);
         }
         proving = taken.isEmpty();
-        if (proving && !(unproven && nanoTime.getAsLong() - syncedAtNanos >= PROOF_DELAY_NANOS)) {
+        if (proving && !(unproven && wal.now() - syncedAtNanos >= PROOF_DELAY_NANOS)) {
             return false;
         }
         encode();
@@ -211,7 +186,7 @@ public final class WalAppender {
         }
         writing = true;
         writeTimer.start();
-        disk.submit(new Disk.Operation.Write(segment.file, batch.pieces()), this::onWritten);
+        wal.disk().submit(new Disk.Operation.Write(segment.file, batch.pieces()), this::onWritten);
         return true;
     }
 
@@ -293,30 +268,30 @@ public final class WalAppender {
     private void onWritten(@Nullable IOException failure) {
         writing = false;
         writeTimer.stop();
-        if (latch.hasFailed()) {
+        if (wal.hasFailed()) {
             return;
         }
         if (failure != null) {
-            latch.fail("write or fsync of " + segment.file + " failed", failure);
+            wal.fail("write or fsync of " + segment.file + " failed", failure);
             return;
         }
-        batch.onWritten(entryIndex, boundaries);
+        batch.onWritten(wal.opened().entryIndex(), boundaries);
         chain = batch.chain();
         durableOrdinal = batch.lastOrdinal();
         unproven = !proving;
-        syncedAtNanos = nanoTime.getAsLong();
+        syncedAtNanos = wal.now();
         activeBytes = segment.usedBytes();
         queuedBytes.addAndGet(-encodedBytes);
-        listener.fsynced(syncedAtNanos - writeTimer.startNanos());
+        wal.listener().fsynced(syncedAtNanos - writeTimer.startNanos());
         if (encodedWrite > persistedWrite) {
             persistedWrite = encodedWrite;
-            listener.persisted(encodedWrite);
+            wal.listener().persisted(encodedWrite);
         }
         if (compactor.isReadyAfter(persistedWrite)) {
-            listener.due(Lane.PREPARE);
+            wal.listener().due(Lane.PREPARE);
         }
         if (!taken.isEmpty() || !requests.isEmpty()) {
-            listener.due(Lane.APPEND);
+            wal.listener().due(Lane.APPEND);
         }
     }
 
@@ -324,6 +299,6 @@ public final class WalAppender {
      * Whether the last batch was fsynced and nothing on disk proves that yet. Used when closing.
      */
     public boolean isUnproven() {
-        return unproven && !latch.hasFailed();
+        return unproven && !wal.hasFailed();
     }
 }

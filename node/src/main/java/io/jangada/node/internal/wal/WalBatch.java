@@ -6,7 +6,7 @@ import io.jangada.node.storage.Disk;
 import io.jangada.raft.Bytes;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -25,13 +25,7 @@ public final class WalBatch {
     private WalSegment segment = new WalSegment(0, 0, 0);
     private long durableOrdinal;
     private int chain;
-    private int count;
-
-    private WalRecordType[] types = new WalRecordType[256];
-    private long[] indexes = new long[256];
-    private long[] terms = new long[256];
-    private int[] offsets = new int[256];
-    private int[] ends = new int[256];
+    private final List<WalRecordHeader> headers = new ArrayList<>();
 
     public WalBatch(StorageId storageId, int bytes) {
         this.storageId = storageId;
@@ -43,7 +37,7 @@ public final class WalBatch {
         segment = next;
         durableOrdinal = lastDurable;
         chain = previous;
-        count = 0;
+        headers.clear();
         records.clear();
         identifiers.clear();
     }
@@ -56,23 +50,19 @@ public final class WalBatch {
         }
         int at = records.position();
         int offset = segment.recordsAt + at;
+        int count = headers.size();
         WalRecordHeader header =
                 new WalRecordHeader(
                         offset, type, count, index, term, durableOrdinal, chain, payload.size(), 0);
-        int crc = WalRecordHeader.write(records, at, header, storageId, segment.number);
-        records.position(at + WalRecordHeader.BYTES);
-        payload.writeTo(records);
-        int payloadCrc = FileLayout.crc(records, at + WalRecordHeader.BYTES, payload.size());
-        records.putInt(payloadCrc);
+        chain = header.write(records, payload, storageId, segment.number);
         padWithZeros(records, at + total);
-        chain = FileLayout.chain(crc, payloadCrc);
         addIdentifier(header);
-        rememberRecord(type, index, term, offset, offset + total);
-        count++;
+        headers.add(header);
         return true;
     }
 
     private boolean fits(int total) {
+        int count = headers.size();
         int end = FileLayout.align(records.position() + total, FileLayout.BLOCK);
         int identifierEnd =
                 FileLayout.align((count + 1) * WalRecordIdentifier.BYTES, FileLayout.SECTOR);
@@ -100,28 +90,13 @@ public final class WalBatch {
         identifiers.position(at + WalRecordIdentifier.BYTES);
     }
 
-    private void rememberRecord(WalRecordType type, long index, long term, int offset, int end) {
-        if (count == indexes.length) {
-            types = Arrays.copyOf(types, 2 * count);
-            indexes = Arrays.copyOf(indexes, 2 * count);
-            terms = Arrays.copyOf(terms, 2 * count);
-            offsets = Arrays.copyOf(offsets, 2 * count);
-            ends = Arrays.copyOf(ends, 2 * count);
-        }
-        types[count] = type;
-        indexes[count] = index;
-        terms[count] = term;
-        offsets[count] = offset;
-        ends[count] = end;
-    }
-
     public boolean isEmpty() {
-        return count == 0;
+        return headers.isEmpty();
     }
 
     /** The ordinal of the last record. */
     public long lastOrdinal() {
-        return durableOrdinal + count;
+        return durableOrdinal + headers.size();
     }
 
     public int chain() {
@@ -146,8 +121,8 @@ public final class WalBatch {
      * entries.
      */
     public void onWritten(WalEntryIndex entryIndex, WalSegmentBoundaries boundaries) {
-        entryIndex.addRecords(segment.number, count, types, indexes, offsets, ends);
-        boundaries.addRecords(count, types, indexes, terms);
+        entryIndex.addRecords(segment.number, headers);
+        boundaries.addRecords(headers);
         segment.identifiersAt += identifiers.limit();
         segment.recordsAt += records.limit();
     }

@@ -1,8 +1,5 @@
 package io.jangada.node.internal.wal;
 
-import io.jangada.node.internal.disk.FailStopLatch;
-import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Lane;
 
 import org.jspecify.annotations.Nullable;
@@ -21,32 +18,17 @@ import java.util.concurrent.atomic.AtomicReference;
  * <p>The atomic and volatile fields carry requests from the Raft thread and the append lane.
  */
 public final class WalCompactor {
-    private final Disk disk;
-    private final FailStopLatch latch;
-    private final Journal.Listener listener;
-    private final IdentityFile identity;
-    private final WalSegmentBoundaries boundaries;
-    private final WalEntryIndex entryIndex;
+    private final WalContext wal;
     private final VoteFile votes;
     private final AtomicReference<@Nullable CompactionRequest> pending = new AtomicReference<>();
     private final ArrayDeque<String> filesToDelete = new ArrayDeque<>();
     private volatile boolean upgradeRequested;
     private volatile boolean formatUpgraded;
 
-    public WalCompactor(
-            Disk disk,
-            FailStopLatch latch,
-            Journal.Listener listener,
-            OpenedWal opened,
-            VoteFile votes) {
-        this.disk = disk;
-        this.latch = latch;
-        this.listener = listener;
-        this.identity = opened.identity();
-        this.boundaries = opened.boundaries();
-        this.entryIndex = opened.entryIndex();
+    WalCompactor(WalContext wal, VoteFile votes) {
+        this.wal = wal;
         this.votes = votes;
-        this.formatUpgraded = identity.content().base() != null;
+        this.formatUpgraded = wal.opened().identity().content().base() != null;
     }
 
     /**
@@ -60,7 +42,7 @@ public final class WalCompactor {
      */
     public void compact(long write, long upTo) {
         pending.set(new CompactionRequest(write, upTo));
-        listener.due(Lane.PREPARE);
+        wal.listener().due(Lane.PREPARE);
     }
 
     /**
@@ -80,34 +62,34 @@ public final class WalCompactor {
     boolean ensureFormatUpgraded() {
         if (!formatUpgraded && !upgradeRequested) {
             upgradeRequested = true;
-            listener.due(Lane.PREPARE);
+            wal.listener().due(Lane.PREPARE);
         }
         return formatUpgraded;
     }
 
     /** Does one step, given the last fsynced record ordinal and the last fsynced append number. */
     public boolean doWork(long durable, long persisted) {
-        if (latch.hasFailed()) {
+        if (wal.hasFailed()) {
             return false;
         }
         try {
             if (upgradeRequested && !formatUpgraded) {
-                identity.writeBase(WalBase.NONE, durable);
+                wal.opened().identity().writeBase(WalBase.NONE, durable);
                 formatUpgraded = true;
-                listener.due(Lane.APPEND);
+                wal.listener().due(Lane.APPEND);
                 return true;
             }
             return !filesToDelete.isEmpty() ? deleteNextFile() : advanceBase(durable, persisted);
         } catch (IOException failure) {
-            latch.fail("log compaction failed", failure);
+            wal.fail("log compaction failed", failure);
             return false;
         }
     }
 
     private boolean deleteNextFile() throws IOException {
-        disk.delete(filesToDelete.remove());
+        wal.disk().delete(filesToDelete.remove());
         if (filesToDelete.isEmpty()) {
-            disk.forceDirectory();
+            wal.disk().forceDirectory();
         }
         return true;
     }
@@ -117,14 +99,15 @@ public final class WalCompactor {
         if (request == null || request.write > persisted || !pending.compareAndSet(request, null)) {
             return false;
         }
-        WalBase base = boundaries.compactionBase(request.upTo, votes.durableSequence());
+        WalBase base =
+                wal.opened().boundaries().compactionBase(request.upTo, votes.durableSequence());
         if (base == null) {
             return false;
         }
-        identity.writeBase(base, durable);
+        wal.opened().identity().writeBase(base, durable);
         formatUpgraded = true;
-        entryIndex.dropSegmentsBefore(base.segment());
-        filesToDelete.addAll(boundaries.dropSegmentsBefore(base.segment()));
+        wal.opened().entryIndex().dropSegmentsBefore(base.segment());
+        filesToDelete.addAll(wal.opened().boundaries().dropSegmentsBefore(base.segment()));
         return true;
     }
 }

@@ -41,10 +41,6 @@ public final class WalEntryCache {
         this.last = last;
     }
 
-    long last() {
-        return last;
-    }
-
     /** The total size of the cached payloads. */
     public long bytes() {
         return bytes.getOpaque();

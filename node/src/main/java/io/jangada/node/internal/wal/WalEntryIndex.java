@@ -58,19 +58,10 @@ public final class WalEntryIndex {
         return last;
     }
 
-    /**
-     * Adds a batch that was just written, given as the first {@code records} elements of the
-     * arrays.
-     */
-    synchronized void addRecords(
-            long number,
-            int records,
-            WalRecordType[] types,
-            long[] indexes,
-            int[] starts,
-            int[] ends) {
-        for (int i = 0; i < records; i++) {
-            addRecord(number, types[i], indexes[i], starts[i], ends[i]);
+    /** Adds durable records of segment {@code number}. */
+    public synchronized void addRecords(long number, List<? extends WalRecordMetadata> records) {
+        for (WalRecordMetadata record : records) {
+            addRecord(number, record.type(), record.index(), record.offset(), record.end());
         }
     }
 
@@ -163,11 +154,15 @@ public final class WalEntryIndex {
     private void shrinkArrays() {
         int size = Math.max(64, 2 * count);
         if (size < firstIndexes.length) {
-            firstIndexes = Arrays.copyOf(firstIndexes, size);
-            segmentNumbers = Arrays.copyOf(segmentNumbers, size);
-            offsets = Arrays.copyOf(offsets, size);
-            positions = Arrays.copyOf(positions, size);
+            resize(size);
         }
+    }
+
+    private void resize(int size) {
+        firstIndexes = Arrays.copyOf(firstIndexes, size);
+        segmentNumbers = Arrays.copyOf(segmentNumbers, size);
+        offsets = Arrays.copyOf(offsets, size);
+        positions = Arrays.copyOf(positions, size);
     }
 
     /** Whether segment {@code number} has been compacted. */
@@ -187,10 +182,7 @@ public final class WalEntryIndex {
 
     private void addRun(long number, long index, int offset) {
         if (count == firstIndexes.length) {
-            firstIndexes = Arrays.copyOf(firstIndexes, 2 * count);
-            segmentNumbers = Arrays.copyOf(segmentNumbers, 2 * count);
-            offsets = Arrays.copyOf(offsets, 2 * count);
-            positions = Arrays.copyOf(positions, 2 * count);
+            resize(2 * count);
         }
         firstIndexes[count] = index;
         segmentNumbers[count] = number;

@@ -1,9 +1,7 @@
 package io.jangada.node.internal.wal;
 
-import io.jangada.node.internal.disk.FailStopLatch;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FileWindow;
-import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Lane;
@@ -32,32 +30,17 @@ public final class WalFetcher {
     private static final int READ_BYTES = 256 << 10;
     private static final int RUNS_MAX = 1024;
 
-    private final Disk disk;
-    private final StorageId storageId;
-    private final FailStopLatch latch;
-    private final Journal.Listener listener;
+    private final WalContext wal;
     private final WalEntryIndex entryIndex;
-    private final RepairFiles repairs;
     private final ArrayBlockingQueue<Request> requests;
     private ByteBuffer chunk = ByteBuffer.allocateDirect(READ_BYTES);
     private boolean reading;
     private int requestedBytes;
 
-    public WalFetcher(
-            Disk disk,
-            StorageId storageId,
-            FailStopLatch latch,
-            Journal.Listener listener,
-            WalEntryIndex entryIndex,
-            RepairFiles repairs,
-            int requestsMax) {
-        this.repairs = repairs;
-        this.disk = disk;
-        this.storageId = storageId;
-        this.latch = latch;
-        this.listener = listener;
-        this.entryIndex = entryIndex;
-        this.requests = new ArrayBlockingQueue<>(requestsMax);
+    WalFetcher(WalContext wal) {
+        this.wal = wal;
+        this.entryIndex = wal.opened().entryIndex();
+        this.requests = new ArrayBlockingQueue<>(wal.limits().fetchesMax());
     }
 
     /** The requested range, and the entries read so far. */
@@ -100,12 +83,12 @@ public final class WalFetcher {
 
     public boolean fetch(Request request) {
         boolean accepted = requests.offer(request);
-        listener.due(Lane.FETCH);
+        wal.listener().due(Lane.FETCH);
         return accepted;
     }
 
     public boolean doWork() {
-        if (reading || latch.hasFailed()) {
+        if (reading || wal.hasFailed()) {
             return false;
         }
         Request request = requests.poll();
@@ -128,10 +111,11 @@ public final class WalFetcher {
         chunk.clear().limit(bytes);
         requestedBytes = bytes;
         reading = true;
-        disk.submit(
-                new Disk.Operation.Read(
-                        FileLayout.segmentFile(runs.getFirst().number()), offset, chunk),
-                failure -> onRead(request, runs, offset, failure));
+        wal.disk()
+                .submit(
+                        new Disk.Operation.Read(
+                                FileLayout.segmentFile(runs.getFirst().number()), offset, chunk),
+                        failure -> onRead(request, runs, offset, failure));
     }
 
     private void onRead(
@@ -140,18 +124,18 @@ public final class WalFetcher {
             int offset,
             @Nullable IOException failure) {
         reading = false;
-        if (latch.hasFailed()) {
+        if (wal.hasFailed()) {
             return;
         }
         if (entryIndex.isCompacted(runs.getFirst().number())) {
             request.finish(); // compacted while it was read
-            listener.due(Lane.FETCH);
+            wal.listener().due(Lane.FETCH);
             return;
         }
         String file = FileLayout.segmentFile(runs.getFirst().number());
         if (failure != null) {
             String what = "read of " + file + " at offset " + offset + " failed";
-            salvage(request, runs.getFirst(), () -> latch.fail(what, failure));
+            salvage(request, runs.getFirst(), () -> wal.fail(what, failure));
             return;
         }
         chunk.flip();
@@ -168,14 +152,14 @@ public final class WalFetcher {
                 salvage(
                         request,
                         runs.getFirst(),
-                        () -> latch.fail(what, new IOException("checksum mismatch")));
+                        () -> wal.fail(what, new IOException("checksum mismatch")));
                 return;
             }
             read(request, runs, stop.offset, stop.bytes);
             return;
         }
         request.finish();
-        listener.due(Lane.FETCH);
+        wal.listener().due(Lane.FETCH);
     }
 
     /**
@@ -186,7 +170,7 @@ public final class WalFetcher {
         NavigableMap<Long, RepairFiles.Entry> intact = readIntactEntries(run);
         while (request.next() <= Math.min(run.last(), request.last)) {
             RepairFiles.Entry entry = intact.get(request.next());
-            entry = entry == null ? repairs.read(request.next(), false) : entry;
+            entry = entry == null ? wal.opened().repairs().read(request.next(), false) : entry;
             if (entry == null || !request.wants(entry.payload().size())) {
                 break;
             }
@@ -195,31 +179,29 @@ public final class WalFetcher {
         if (request.payloads.isEmpty() && !entryIndex.isCompacted(run.number())) {
             Long nextIntact = intact.higherKey(request.first);
             long last = nextIntact == null ? run.last() : nextIntact - 1;
-            if (!listener.damaged(request.first, last, run.describe())) {
+            if (!wal.listener().damaged(request.first, last, run.describe())) {
                 ifNotRepaired.run();
             }
         }
-        if (!latch.hasFailed()) {
+        if (!wal.hasFailed()) {
             request.finish();
-            listener.due(Lane.FETCH);
+            wal.listener().due(Lane.FETCH);
         }
     }
 
     private NavigableMap<Long, RepairFiles.Entry> readIntactEntries(WalEntryIndex.Run run) {
         NavigableMap<Long, RepairFiles.Entry> intact = new TreeMap<>();
-        FileWindow window;
-        try {
-            String file = FileLayout.segmentFile(run.number());
-            window = FileWindow.cached(disk, file, 2 * WalEntryIndex.RUN_BYTES_MAX);
-        } catch (IOException unreadable) {
+        String file = FileLayout.segmentFile(run.number());
+        FileWindow window =
+                FileWindow.tryOpen(wal.disk(), file, 2 * WalEntryIndex.RUN_BYTES_MAX, false);
+        if (window == null) {
             return intact;
         }
-        for (WalRecordHeader header : WalRunReader.intactEntries(window, run, storageId)) {
+        for (WalRecordHeader header : WalRunReader.intactEntries(window, run, wal.storageId())) {
             // The window may have moved on, so the payload is verified again before it is copied.
-            Payload.Kind kind = header.type().kind();
-            if (kind != null && WalRunReader.hasIntactPayload(window, header)) {
-                Payload payload = new Payload(kind, WalRunReader.payload(window, header));
-                intact.put(header.index(), new RepairFiles.Entry(header.term(), payload));
+            RepairFiles.Entry entry = RepairFiles.Entry.read(window, header);
+            if (entry != null) {
+                intact.put(header.index(), entry);
             }
         }
         return intact;
@@ -253,7 +235,9 @@ public final class WalFetcher {
                 if (offset - start + WalRecordHeader.BYTES > chunk.limit()) {
                     return new ParseStop(StopReason.END_OF_BUFFER, offset, READ_BYTES);
                 }
-                header = WalRecordHeader.read(chunk, offset - start, offset, storageId, number);
+                header =
+                        WalRecordHeader.read(
+                                chunk, offset - start, offset, wal.storageId(), number);
                 if (header == null) {
                     return new ParseStop(StopReason.CORRUPT, offset, 0);
                 }

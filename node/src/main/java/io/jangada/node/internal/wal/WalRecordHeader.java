@@ -1,7 +1,9 @@
 package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.disk.FileWindow;
 import io.jangada.node.internal.disk.StorageId;
+import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
@@ -29,22 +31,19 @@ public record WalRecordHeader(
         long durableOrdinal,
         int previousChain,
         int length,
-        int crc) {
+        int crc)
+        implements WalRecordMetadata {
     public static final int BYTES = 64;
     static final int MAGIC = 0x4a4e4752;
     private static final int CHECKSUM_OFFSET = 60;
 
+    @Override
     public long ordinal() {
         return durableOrdinal + 1 + positionInBatch;
     }
 
     public int payloadOffset() {
         return offset + BYTES;
-    }
-
-    /** The offset of the next record in the batch. */
-    public int end() {
-        return offset + recordBytes(length);
     }
 
     /**
@@ -56,30 +55,52 @@ public record WalRecordHeader(
     }
 
     /**
-     * Encodes {@code header} at {@code at} in {@code target}, ignoring its {@code crc}; returns the
-     * computed checksum.
+     * Appends the record to {@code target}, without padding, and returns its chained checksum.
+     * Ignores {@link #crc}.
      */
-    public static int write(
-            ByteBuffer target,
-            int at,
-            WalRecordHeader header,
-            StorageId storageId,
-            long segmentNumber) {
+    public int write(ByteBuffer target, Bytes payload, StorageId storageId, long segmentNumber) {
+        int at = target.position();
         target.putInt(at, MAGIC);
         target.put(at + 4, (byte) FileLayout.VERSION);
-        target.put(at + 5, (byte) header.type.code());
-        target.putShort(at + 6, (short) header.positionInBatch);
+        target.put(at + 5, (byte) type.code());
+        target.putShort(at + 6, (short) positionInBatch);
         target.putLong(at + 8, storageId.clusterId());
         target.putLong(at + 16, storageId.incarnation());
-        target.putLong(at + 24, header.index);
-        target.putLong(at + 32, header.term);
-        target.putLong(at + 40, header.durableOrdinal);
+        target.putLong(at + 24, index);
+        target.putLong(at + 32, term);
+        target.putLong(at + 40, durableOrdinal);
         target.putInt(at + 48, storageId.group());
-        target.putInt(at + 52, header.previousChain);
-        target.putInt(at + 56, header.length);
-        int crc = saltedCrc(target, at, header.offset, storageId, segmentNumber);
-        target.putInt(at + CHECKSUM_OFFSET, crc);
-        return crc;
+        target.putInt(at + 52, previousChain);
+        target.putInt(at + 56, length);
+        int headerCrc = saltedCrc(target, at, offset, storageId, segmentNumber);
+        target.putInt(at + CHECKSUM_OFFSET, headerCrc);
+        payload.writeTo(target.position(at + BYTES));
+        int payloadCrc = FileLayout.crc(target, at + BYTES, length);
+        target.putInt(payloadCrc);
+        return FileLayout.chain(headerCrc, payloadCrc);
+    }
+
+    boolean hasIntactPayload(FileWindow window) {
+        if (end() > window.limit) {
+            return false;
+        }
+        int at = window.seek(payloadOffset(), length + 4);
+        return FileLayout.crc(window.bytes(), at, length) == window.bytes().getInt(at + length);
+    }
+
+    /** Verifies and copies the payload; returns null if it is corrupt. */
+    public @Nullable Bytes readPayload(FileWindow window) {
+        return hasIntactPayload(window)
+                ? Bytes.copyOf(window.slice(payloadOffset(), length))
+                : null;
+    }
+
+    /** Decodes the header at {@code offset} of a file; returns null if it is invalid. */
+    public static @Nullable WalRecordHeader read(
+            FileWindow window, int offset, StorageId storageId, long segmentNumber) {
+        return offset + BYTES > window.limit
+                ? null
+                : read(window.slice(offset, BYTES), 0, offset, storageId, segmentNumber);
     }
 
     /**

@@ -16,7 +16,8 @@ import java.nio.ByteBuffer;
  * @param length the record's payload length in bytes
  */
 public record WalRecordIdentifier(
-        int slot, long ordinal, WalRecordType type, long index, long term, int offset, int length) {
+        int slot, long ordinal, WalRecordType type, long index, long term, int offset, int length)
+        implements WalRecordMetadata {
     public static final int BYTES = 32;
     private static final int CHECKSUM_OFFSET = 28;
 

@@ -32,6 +32,8 @@ public enum WalRecordType {
     /** Empties the log, which continues after {@code index} and {@code term}. */
     RESET(20);
 
+    private static final WalRecordType[] ALL = values();
+
     private final int code;
 
     WalRecordType(int code) {
@@ -57,17 +59,12 @@ public enum WalRecordType {
     }
 
     static @Nullable WalRecordType of(int code) {
-        return switch (code) {
-            case 1 -> NO_OP;
-            case 2 -> COMMAND;
-            case 3 -> CONFIGURATION;
-            case 16 -> TRUNCATE;
-            case 17 -> MARK;
-            case 18 -> FAULTY;
-            case 19 -> SUSPECT;
-            case 20 -> RESET;
-            default -> null;
-        };
+        for (WalRecordType type : ALL) {
+            if (type.code == code) {
+                return type;
+            }
+        }
+        return null;
     }
 
     static WalRecordType of(Payload.Kind kind) {

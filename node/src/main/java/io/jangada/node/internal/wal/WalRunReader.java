@@ -1,11 +1,8 @@
 package io.jangada.node.internal.wal;
 
-import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FileWindow;
 import io.jangada.node.internal.disk.StorageId;
-import io.jangada.raft.Bytes;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,9 +22,7 @@ final class WalRunReader {
         while (next <= run.last()
                 && offset - run.offset() < WalEntryIndex.RUN_BYTES_MAX
                 && offset + WalRecordHeader.BYTES <= window.limit) {
-            int at = window.seek(offset, WalRecordHeader.BYTES);
-            WalRecordHeader header =
-                    WalRecordHeader.read(window.bytes(), at, offset, storageId, run.number());
+            WalRecordHeader header = WalRecordHeader.read(window, offset, storageId, run.number());
             if (header == null) {
                 offset += 8; // A header is valid only at its own offset, so searching is safe.
                 continue;
@@ -36,27 +31,12 @@ final class WalRunReader {
                     && header.index() >= next
                     && header.index() <= run.last()) {
                 next = header.index() + 1;
-                if (hasIntactPayload(window, header)) {
+                if (header.hasIntactPayload(window)) {
                     intact.add(header);
                 }
             }
             offset = header.end();
         }
         return intact;
-    }
-
-    static boolean hasIntactPayload(FileWindow window, WalRecordHeader header) {
-        if (header.end() > window.limit) {
-            return false;
-        }
-        int at = window.seek(header.payloadOffset(), header.length() + 4);
-        ByteBuffer bytes = window.bytes();
-        return FileLayout.crc(bytes, at, header.length()) == bytes.getInt(at + header.length());
-    }
-
-    /** Copies a payload. Call it directly after {@link #hasIntactPayload} has returned true. */
-    static Bytes payload(FileWindow window, WalRecordHeader header) {
-        int at = window.seek(header.payloadOffset(), header.length());
-        return Bytes.copyOf(window.bytes().slice(at, header.length()));
     }
 }

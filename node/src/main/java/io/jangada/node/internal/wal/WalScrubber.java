@@ -2,15 +2,10 @@ package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FileWindow;
-import io.jangada.node.internal.disk.StorageId;
-import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.ScrubPolicy;
 
-import java.io.IOException;
 import java.util.List;
-import java.util.function.LongSupplier;
 
 /**
  * Reads the entries of the write-ahead log back from the storage device, at a limited rate, and
@@ -26,12 +21,8 @@ public final class WalScrubber {
     /** The lane is woken twice a second, so it may catch up for this long. */
     private static final long BURST_NANOS = 1_000_000_000L;
 
-    private final Disk disk;
-    private final StorageId storageId;
+    private final WalContext wal;
     private final WalEntryIndex entryIndex;
-    private final RepairFiles repairs;
-    private final Journal.Listener listener;
-    private final LongSupplier nanoTime;
 
     private volatile ScrubPolicy policy = ScrubPolicy.OFF;
     private volatile long bytesRead;
@@ -45,15 +36,10 @@ public final class WalScrubber {
     /** A pass ends at the entry that was the last one when it began. */
     private long lastIndex;
 
-    public WalScrubber(
-            Disk disk, OpenedWal opened, Journal.Listener listener, LongSupplier nanoTime) {
-        this.disk = disk;
-        this.storageId = opened.storageId();
-        this.entryIndex = opened.entryIndex();
-        this.repairs = opened.repairs();
-        this.listener = listener;
-        this.nanoTime = nanoTime;
-        this.passEndedNanos = nanoTime.getAsLong(); // Recovery has just read everything.
+    WalScrubber(WalContext wal) {
+        this.wal = wal;
+        this.entryIndex = wal.opened().entryIndex();
+        this.passEndedNanos = wal.now(); // Recovery has just read everything.
     }
 
     public void setPolicy(ScrubPolicy next) {
@@ -73,7 +59,7 @@ public final class WalScrubber {
         if (current.interval().isZero()) {
             return false;
         }
-        long now = nanoTime.getAsLong();
+        long now = wal.now();
         if (!inPass && now - passEndedNanos >= current.interval().toNanos()) {
             inPass = true;
             nextIndex = 0;
@@ -101,10 +87,9 @@ public final class WalScrubber {
     /** Checks the first of {@code runs} and those close behind it; returns the bytes read. */
     private long scrub(List<WalEntryIndex.Run> runs) {
         WalEntryIndex.Run first = runs.getFirst();
-        FileWindow window;
-        try {
-            window = FileWindow.uncached(disk, FileLayout.segmentFile(first.number()), STEP_BYTES);
-        } catch (IOException unreadable) {
+        String file = FileLayout.segmentFile(first.number());
+        FileWindow window = FileWindow.tryOpen(wal.disk(), file, STEP_BYTES, true);
+        if (window == null) {
             check(first, List.of());
             return FileLayout.BLOCK;
         }
@@ -113,7 +98,7 @@ public final class WalScrubber {
                     || run.offset() - first.offset() > STEP_BYTES - WalEntryIndex.RUN_BYTES_MAX) {
                 break;
             }
-            check(run, WalRunReader.intactEntries(window, run, storageId));
+            check(run, WalRunReader.intactEntries(window, run, wal.storageId()));
         }
         return Math.max(window.bytesRead(), FileLayout.BLOCK);
     }
@@ -124,9 +109,11 @@ public final class WalScrubber {
         for (long index = run.first(); index <= run.last() + 1; index++) {
             boolean inSegment = next < intact.size() && intact.get(next).index() == index;
             next += inSegment ? 1 : 0;
-            if (inSegment || index > run.last() || repairs.read(index, true) != null) {
+            if (inSegment
+                    || index > run.last()
+                    || wal.opened().repairs().read(index, true) != null) {
                 if (damagedFrom < index) {
-                    boolean unused = listener.damaged(damagedFrom, index - 1, run.describe());
+                    wal.listener().damaged(damagedFrom, index - 1, run.describe());
                 }
                 damagedFrom = index + 1;
             }

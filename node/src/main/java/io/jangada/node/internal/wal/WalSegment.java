@@ -1,10 +1,10 @@
 package io.jangada.node.internal.wal;
 
-import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Limits;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +23,10 @@ public final class WalSegment {
     int recordsAt;
 
     int identifiersAt = FileLayout.BLOCK;
+
+    public WalSegment(long number, Limits limits) {
+        this(number, (int) limits.segmentBytes(), (int) limits.identifierBytes());
+    }
 
     public WalSegment(long number, int bytes, int identifierBytes) {
         this(FileLayout.segmentFile(number), number, bytes, identifierBytes);
@@ -57,10 +61,10 @@ public final class WalSegment {
     public void create(Disk disk, String temporary, StorageId storageId) throws IOException {
         disk.create(temporary, bytes);
         ByteBuffer body = ByteBuffer.allocate(8).putInt(bytes).putInt(identifierBytes).flip();
-        DualCopyFile.Contents header =
-                new DualCopyFile.Contents(
-                        MetadataBlock.Kind.SEGMENT, FileLayout.VERSION, storageId, number, body);
-        disk.write(temporary, 0, header.block(0).encode());
+        MetadataBlock header =
+                new MetadataBlock(
+                        MetadataBlock.Kind.SEGMENT, FileLayout.VERSION, 0, storageId, number, body);
+        disk.write(temporary, 0, header.encode(0));
         disk.force(temporary);
     }
 }

@@ -77,15 +77,12 @@ public final class WalSegmentBoundaries {
         boundaries.add(new Boundary(number, position, index, term));
     }
 
-    /** Adds a durable batch, given as the first {@code records} elements of the arrays. */
-    synchronized void addRecords(int records, WalRecordType[] types, long[] indexes, long[] terms) {
-        for (int i = 0; i < records; i++) {
-            addRecord(types[i], indexes[i], terms[i]);
-        }
+    /** Adds durable records, which must come in ordinal order. */
+    public synchronized void addRecords(List<? extends WalRecordMetadata> records) {
+        records.forEach(record -> addRecord(record.type(), record.index(), record.term()));
     }
 
-    /** Adds a durable record. Records must be added in ordinal order. */
-    public synchronized void addRecord(WalRecordType type, long recordIndex, long recordTerm) {
+    private void addRecord(WalRecordType type, long recordIndex, long recordTerm) {
         switch (type) {
             case NO_OP, COMMAND, CONFIGURATION, FAULTY -> {
                 if (recordIndex <= index) {

@@ -1,17 +1,12 @@
 package io.jangada.node.internal.wal;
 
-import io.jangada.node.internal.disk.FailStopLatch;
-import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Lane;
-import io.jangada.node.storage.Limits;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
 
 /**
  * Preallocates segment files so that the appender never waits to switch segments. Runs on {@link
@@ -31,47 +26,29 @@ public final class WalSegmentPreallocator {
 
     private static final long BACKOFF_MAX_NANOS = 4_000_000_000L;
 
-    private final Disk disk;
-    private final StorageId storageId;
-    private final FailStopLatch latch;
-    private final Journal.Listener listener;
-    private final IdentityFile identity;
-    private final Limits limits;
+    private final WalContext wal;
     private final AtomicReference<@Nullable WalSegment> ready = new AtomicReference<>();
 
     /** Becomes the ready segment once a later one exists, so that segments are used in order. */
     private @Nullable WalSegment reserve;
 
-    private final LongSupplier nanoTime;
     private long nextNumber;
     private long lastAttemptNanos;
     private long backoffNanos;
     private volatile boolean diskFull;
     private volatile long usableBytes = Long.MAX_VALUE;
 
-    public WalSegmentPreallocator(
-            Disk disk,
-            FailStopLatch latch,
-            Journal.Listener listener,
-            Limits limits,
-            LongSupplier nanoTime,
-            OpenedWal opened) {
-        this.disk = disk;
-        this.storageId = opened.storageId();
-        this.latch = latch;
-        this.listener = listener;
-        this.identity = opened.identity();
-        this.limits = limits;
-        this.nanoTime = nanoTime;
-        this.reserve = opened.reserve();
-        WalSegment highest = reserve == null ? opened.segment() : reserve;
+    WalSegmentPreallocator(WalContext wal) {
+        this.wal = wal;
+        this.reserve = wal.opened().reserve();
+        WalSegment highest = reserve == null ? wal.opened().segment() : reserve;
         this.nextNumber = highest.number + 1;
     }
 
     /** Takes the ready segment, or returns null. Called by the append lane. */
     @Nullable WalSegment take() {
         WalSegment segment = ready.getAndSet(null);
-        listener.due(Lane.PREPARE);
+        wal.listener().due(Lane.PREPARE);
         return segment;
     }
 
@@ -86,35 +63,33 @@ public final class WalSegmentPreallocator {
 
     /** Segments were deleted, so the next turn tries a full disk again without a pause. */
     public void retryNow() {
-        lastAttemptNanos = nanoTime.getAsLong() - backoffNanos;
+        lastAttemptNanos = wal.now() - backoffNanos;
     }
 
     /** Does one step; {@code durable} is the last fsynced record ordinal. */
     public boolean doWork(long durable) {
-        usableBytes = disk.usableBytes();
-        if (latch.hasFailed() || !checkLock() || ready.get() != null || isBackingOff()) {
+        usableBytes = wal.disk().usableBytes();
+        if (wal.hasFailed() || !checkLock() || ready.get() != null || isBackingOff()) {
             return false;
         }
-        WalSegment segment =
-                new WalSegment(
-                        nextNumber, (int) limits.segmentBytes(), (int) limits.identifierBytes());
+        WalSegment segment = new WalSegment(nextNumber, wal.limits());
         try {
             if (!tryCreate(segment)) {
                 return false;
             }
-            disk.rename(TMP_FILE, segment.file);
-            disk.forceDirectory();
+            wal.disk().rename(TMP_FILE, segment.file);
+            wal.disk().forceDirectory();
             // Register the segment before its first use, so that recovery notices if it goes
             // missing.
-            identity.registerSegment(segment.number, durable);
+            wal.opened().identity().registerSegment(segment.number, durable);
         } catch (IOException failure) {
-            latch.fail("preallocating " + segment.file + " failed", failure);
+            wal.fail("preallocating " + segment.file + " failed", failure);
             return false;
         }
         nextNumber++;
         if (reserve != null) {
             ready.set(reserve);
-            listener.due(Lane.APPEND);
+            wal.listener().due(Lane.APPEND);
         }
         reserve = segment;
         return true;
@@ -123,16 +98,16 @@ public final class WalSegmentPreallocator {
     /** Checks the directory lock at every step: two writers would lose acknowledged entries. */
     private boolean checkLock() {
         try {
-            disk.requireLock();
+            wal.disk().requireLock();
             return true;
         } catch (IOException lost) {
-            latch.fail("lock: this member no longer holds the lock on its directory", lost);
+            wal.fail("lock: this member no longer holds the lock on its directory", lost);
             return false;
         }
     }
 
     private boolean isBackingOff() {
-        return diskFull && nanoTime.getAsLong() - lastAttemptNanos < backoffNanos;
+        return diskFull && wal.now() - lastAttemptNanos < backoffNanos;
     }
 
     /**
@@ -140,18 +115,23 @@ public final class WalSegmentPreallocator {
      */
     private boolean tryCreate(WalSegment segment) throws IOException {
         try {
-            segment.create(disk, TMP_FILE, storageId);
+            segment.create(wal.disk(), TMP_FILE, wal.storageId());
             diskFull = false;
             return true;
         } catch (Disk.NoSpace full) {
             backoffNanos =
                     diskFull ? Math.min(2 * backoffNanos, BACKOFF_MAX_NANOS) : BACKOFF_MIN_NANOS;
-            lastAttemptNanos = nanoTime.getAsLong();
+            lastAttemptNanos = wal.now();
             diskFull = true;
-            if (disk.list().contains(TMP_FILE)) {
-                disk.delete(TMP_FILE);
-            }
+            deletePartialSpare(wal.disk());
             return false;
+        }
+    }
+
+    /** Deletes a half-preallocated segment, whose space may be needed on a full disk. */
+    public static void deletePartialSpare(Disk disk) throws IOException {
+        if (disk.list().contains(TMP_FILE)) {
+            disk.delete(TMP_FILE);
         }
     }
 }

@@ -1,0 +1,41 @@
+package io.jangada.node.internal.wal;
+
+import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Journal;
+import io.jangada.node.storage.Limits;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+
+/**
+ * What all parts of a started journal share.
+ *
+ * @param failed atomic because any lane may fail, and only one failure may be reported
+ */
+public record WalContext(
+        Disk disk,
+        Limits limits,
+        OpenedWal opened,
+        Journal.Listener listener,
+        LongSupplier nanoTime,
+        AtomicBoolean failed) {
+    public StorageId storageId() {
+        return opened.storageId();
+    }
+
+    public long now() {
+        return nanoTime.getAsLong();
+    }
+
+    public boolean hasFailed() {
+        return failed.get();
+    }
+
+    /** Stops the journal for good, and reports its first failure to the listener. */
+    public void fail(String what, Throwable cause) {
+        if (!failed.getAndSet(true)) {
+            listener.failed(what, cause);
+        }
+    }
+}
