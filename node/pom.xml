@@ -17,5 +17,23 @@
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>raft</artifactId></dependency>
   </dependencies>
-
+  <build>
+    <plugins>
+      <!-- Adds the harness of the write-ahead log to the tests. The simulator compiles the same source. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>wal-harness</id>
+            <phase>generate-test-sources</phase>
+            <goals><goal>add-test-source</goal></goals>
+            <configuration>
+              <sources><source>../testing/src/main/java</source></sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

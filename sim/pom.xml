@@ -34,17 +34,17 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
       </plugin>
-      <!-- Adds the trace formatter, so that scenarios are written in the format that the tests of raft run. -->
+      <!-- Adds the trace formatter, so that scenarios are written in the format that the tests of raft run, and the harness of the log. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
           <execution>
-            <id>trace-format</id>
+            <id>shared-sources</id>
             <phase>generate-sources</phase>
             <goals><goal>add-source</goal></goals>
             <configuration>
-              <sources><source>../raft/src/trace/java</source></sources>
+              <sources><source>../raft/src/trace/java</source><source>../testing/src/main/java</source></sources>
             </configuration>
           </execution>
         </executions>

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.internal.snapshotfile.ManifestCodec;
 import io.jangada.raft.Bytes;
+import io.jangada.sim.wal.WalHarness;
 
 import org.junit.jupiter.api.Test;
 
@@ -57,7 +58,7 @@ final class CheckpointFilesTest {
     }
 
     private static void assertHoldsOne(MemoryDisk disk, boolean acknowledged) {
-        JournalHarness harness = restart(disk);
+        WalHarness harness = restart(disk);
         Snapshots snapshots = harness.journal.snapshots();
         boolean checkpoint = snapshots.isCheckpoint(newest(snapshots));
         assertThat(checkpoint || !acknowledged).isTrue();

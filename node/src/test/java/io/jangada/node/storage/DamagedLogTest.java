@@ -11,13 +11,14 @@ import io.jangada.node.internal.recovery.WalSegmentScan;
 import io.jangada.node.internal.wal.RepairFiles;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordIdentifier;
-import io.jangada.node.storage.JournalHarness.Model;
-import io.jangada.node.storage.JournalHarness.ModelEntry;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
+import io.jangada.sim.wal.WalHarness;
+import io.jangada.sim.wal.WalModel;
+import io.jangada.sim.wal.WalModel.ModelEntry;
 
 import org.junit.jupiter.api.Test;
 
@@ -32,12 +33,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class DamagedLogTest {
     private static final long SECOND = 1_000_000_000L;
     private static final StorageId STORAGE_ID =
-            new StorageId(
-                    JournalHarness.IDENTITY.clusterId(), JournalHarness.IDENTITY.incarnation(), 0);
+            new StorageId(WalHarness.IDENTITY.clusterId(), WalHarness.IDENTITY.incarnation(), 0);
 
     private final MemoryDisk disk = new MemoryDisk();
-    private final Model model = new Model();
-    private JournalHarness harness = JournalHarness.restart(disk, false, model).drain();
+    private final WalModel model = new WalModel();
+    private WalHarness harness = WalHarness.reopen(disk, false, model).drain();
 
     /** Where a record and its identifier are. */
     private record Location(String file, WalRecordHeader header, int slot) {}
@@ -52,9 +52,9 @@ final class DamagedLogTest {
         return List.copyOf(model.states.getLast());
     }
 
-    private JournalHarness restart() {
+    private WalHarness restart() {
         disk.close();
-        harness = JournalHarness.restart(disk, false, model).drain();
+        harness = WalHarness.reopen(disk, false, model).drain();
         return harness;
     }
 
@@ -130,8 +130,8 @@ final class DamagedLogTest {
                         DamagedEntry::mayBeConfiguration)
                 .containsExactly(tuple(3L, 2L, true, false));
         assertThat(harness.recovered.suspectFrom()).isEqualTo(3);
-        assertThat(harness.read().get(2)).isEqualTo(new ModelEntry(2, null));
-        assertThat(harness.read().subList(3, 7)).isEqualTo(log.subList(3, 7));
+        assertThat(harness.readLog().get(2)).isEqualTo(new ModelEntry(2, null));
+        assertThat(harness.readLog().subList(3, 7)).isEqualTo(log.subList(3, 7));
     }
 
     @Test
@@ -141,9 +141,9 @@ final class DamagedLogTest {
             flipPayload(index);
             assertThat(restart().recovered.suspectFrom()).isEqualTo(index);
             repair(index, log);
-            assertThat(harness.read()).isEqualTo(log);
+            assertThat(harness.readLog()).isEqualTo(log);
             assertThat(restart().recovered.suspectFrom()).isEqualTo(9);
-            assertThat(harness.read()).isEqualTo(log);
+            assertThat(harness.readLog()).isEqualTo(log);
         }
     }
 
@@ -208,7 +208,7 @@ final class DamagedLogTest {
                 .containsExactly(tuple(3L, 1L, true));
         repair(3, log);
 
-        assertThat(restart().read()).isEqualTo(log);
+        assertThat(restart().readLog()).isEqualTo(log);
         assertThat(harness.recovered.log().size(3)).isEqualTo(harness.recovered.log().size(2));
     }
 
@@ -218,7 +218,7 @@ final class DamagedLogTest {
         wipeRecordAndIdentifier(3);
         disk.close();
 
-        assertThat(Recovery.open(disk, JournalHarness.IDENTITY, false, JournalHarness.TINY))
+        assertThat(Recovery.open(disk, WalHarness.IDENTITY, false, WalHarness.LIMITS))
                 .isInstanceOfSatisfying(
                         Opening.Refused.class,
                         refused -> assertThat(refused.reason()).contains("after entry 2"));
@@ -242,7 +242,7 @@ final class DamagedLogTest {
         restart();
         repair(2, old);
         harness.journal.trustUpTo(3);
-        harness.truncate(2).drain();
+        harness.append(2, 0, List.of()).drain();
         List<ModelEntry> log = write(2, 2);
         flipPayload(2);
 
@@ -251,7 +251,7 @@ final class DamagedLogTest {
                 .containsExactly(tuple(2L, 2L));
         assertThat(repairFiles()).isEmpty();
         repair(2, log);
-        assertThat(restart().read()).isEqualTo(log);
+        assertThat(restart().readLog()).isEqualTo(log);
     }
 
     @Test
@@ -266,7 +266,7 @@ final class DamagedLogTest {
         assertThat(restart().recovered.suspectFrom()).isEqualTo(2);
         disk.bytes(file)[0] ^= 1;
 
-        assertThat(restart().read()).isEqualTo(log);
+        assertThat(restart().readLog()).isEqualTo(log);
     }
 
     @Test
@@ -296,10 +296,10 @@ final class DamagedLogTest {
                 .filter(file -> FileLayout.segmentNumber(file) != null)
                 .forEach(file -> disk.bytes(file)[9] ^= 1);
 
-        assertThat(restart().read()).isEqualTo(log);
+        assertThat(restart().readLog()).isEqualTo(log);
         assertThat(harness.recovered.warnings())
                 .anyMatch(line -> line.contains("header is corrupt"));
-        assertThat(restart().read()).isEqualTo(log);
+        assertThat(restart().readLog()).isEqualTo(log);
     }
 
     @Test
@@ -314,7 +314,7 @@ final class DamagedLogTest {
         disk.bytes(unused)[9] ^= 1;
         disk.close();
 
-        assertThat(Recovery.open(disk, JournalHarness.IDENTITY, false, JournalHarness.TINY))
+        assertThat(Recovery.open(disk, WalHarness.IDENTITY, false, WalHarness.LIMITS))
                 .isInstanceOfSatisfying(
                         Opening.Refused.class,
                         refused -> assertThat(refused.reason()).startsWith(unused));
@@ -326,7 +326,7 @@ final class DamagedLogTest {
         Arrays.fill(disk.bytes(locate(1).file), (byte) 0);
         disk.close();
 
-        assertThat(Recovery.open(disk, JournalHarness.IDENTITY, false, JournalHarness.TINY))
+        assertThat(Recovery.open(disk, WalHarness.IDENTITY, false, WalHarness.LIMITS))
                 .isInstanceOfSatisfying(
                         Opening.Refused.class,
                         refused -> assertThat(refused.reason()).contains("header is corrupt"));
@@ -368,12 +368,11 @@ final class DamagedLogTest {
         long start = harness.now;
         while (harness.journal.scrubPasses() == 0) {
             harness.drain();
-            long allowed =
-                    1000 * (harness.now - start) / SECOND + JournalHarness.TINY.segmentBytes();
+            long allowed = 1000 * (harness.now - start) / SECOND + WalHarness.LIMITS.segmentBytes();
             assertThat(harness.journal.scrubbedBytes()).isLessThanOrEqualTo(allowed);
             harness.now += SECOND / 2;
         }
         assertThat(harness.journal.scrubbedBytes())
-                .isGreaterThan(2 * JournalHarness.TINY.segmentBytes());
+                .isGreaterThan(2 * WalHarness.LIMITS.segmentBytes());
     }
 }

@@ -7,6 +7,8 @@ import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.raft.HardState;
 import io.jangada.raft.ServerId;
+import io.jangada.sim.wal.WalHarness;
+import io.jangada.sim.wal.WalModel;
 
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DisplayName;
@@ -33,20 +35,20 @@ final class DiskRulesTest {
     private static final HardState VOTE = new HardState(4, new ServerId(9));
 
     private static String refusalReason(Disk disk, Identity expected) {
-        return switch (Recovery.open(disk, expected, false, JournalHarness.TINY)) {
+        return switch (Recovery.open(disk, expected, false, WalHarness.LIMITS)) {
             case Opening.Refused(String reason) -> reason;
             case Opening.Recovered found -> "not refused: " + found;
         };
     }
 
     private static String refusalReason(Disk disk) {
-        return refusalReason(disk, JournalHarness.IDENTITY);
+        return refusalReason(disk, WalHarness.IDENTITY);
     }
 
     /** A closed journal with a vote and one entry. */
     private static MemoryDisk voted() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness.start(disk, false).drain().vote(4, 9).drain().append(1, 4, 1, 10).drain();
+        WalHarness.create(disk, false).drain().vote(4, 9).drain().append(1, 4, 1, 10).drain();
         disk.close();
         return disk;
     }
@@ -55,7 +57,7 @@ final class DiskRulesTest {
     @DisplayName("R7: a vote is reported once both copies are fsynced, one after the other")
     void reportsVoteAfterBothCopiesAreFsynced() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         disk.labels.clear();
         harness.vote(4, 9).drain();
         assertThat(harness.model.saved).isEqualTo(1);
@@ -64,7 +66,7 @@ final class DiskRulesTest {
         disk.failing = label -> label.equals("submit vote at 4096");
         harness.vote(5, 9).drain();
         assertThat(harness.model.saved).as("one copy is not enough").isEqualTo(1);
-        assertThat(harness.model.failed).contains("vote");
+        assertThat(harness.model.failure).contains("vote");
     }
 
     @Test
@@ -73,11 +75,11 @@ final class DiskRulesTest {
         for (int place = 0; place < 2; place++) {
             MemoryDisk disk = voted();
             disk.bytes("vote")[place * MetadataBlock.BYTES + 50] ^= 1;
-            Opening.Recovered found = JournalHarness.recover(disk, false);
+            Opening.Recovered found = WalHarness.recover(disk, false);
             assertThat(found.hardState()).isEqualTo(VOTE);
             assertThat(found.warnings()).anyMatch(line -> line.startsWith("vote at"));
             disk.close();
-            assertThat(JournalHarness.recover(disk, false).warnings())
+            assertThat(WalHarness.recover(disk, false).warnings())
                     .as("the corrupt copy was rewritten")
                     .isEmpty();
         }
@@ -96,8 +98,7 @@ final class DiskRulesTest {
         for (String file : List.of("vote", "identity")) {
             MemoryDisk disk = voted();
             byte[] old = disk.bytes(file).clone();
-            JournalHarness again =
-                    JournalHarness.restart(disk, false, new JournalHarness.Model()).drain();
+            WalHarness again = WalHarness.reopen(disk, false, new WalModel()).drain();
             again.vote(5, 9).drain().append(2, 5, 1, 10).drain();
             disk.close();
             System.arraycopy(old, 0, disk.bytes(file), 0, old.length);
@@ -113,11 +114,11 @@ final class DiskRulesTest {
         int failed = 0;
         for (int nth = 1; ; nth++) {
             MemoryDisk disk = new MemoryDisk();
-            JournalHarness harness = JournalHarness.start(disk, false);
+            WalHarness harness = WalHarness.create(disk, false);
             int[] left = {nth};
             disk.failing = label -> --left[0] == 0;
             work(harness);
-            if (harness.model.failed == null) {
+            if (harness.model.failure == null) {
                 break;
             }
             failed++;
@@ -134,7 +135,7 @@ final class DiskRulesTest {
     }
 
     /** Votes and appends across three segments, until the journal fails. */
-    private static void work(JournalHarness harness) {
+    private static void work(WalHarness harness) {
         for (int i = 0; i < 4; i++) {
             long first = harness.model.states.getLast().size() + 1L;
             harness.vote(9 + i, 9).append(first, 9, 5, 700).drain();
@@ -149,14 +150,13 @@ final class DiskRulesTest {
             MemoryDisk disk = voted();
             int[] left = {nth};
             disk.failing = label -> --left[0] == 0;
-            Opening opening =
-                    Recovery.open(disk, JournalHarness.IDENTITY, false, JournalHarness.TINY);
+            Opening opening = Recovery.open(disk, WalHarness.IDENTITY, false, WalHarness.LIMITS);
             if (opening instanceof Opening.Recovered) {
                 break;
             }
             failed++;
             disk.failing = label -> false;
-            Opening.Recovered found = JournalHarness.recover(disk, false);
+            Opening.Recovered found = WalHarness.recover(disk, false);
             assertThat(found.hardState()).isEqualTo(VOTE);
             assertThat(found.log().last()).isEqualTo(1);
         }
@@ -168,7 +168,7 @@ final class DiskRulesTest {
     void fsyncsEveryFileBeforeReadingIt() {
         MemoryDisk disk = voted();
         disk.accesses.clear();
-        JournalHarness.recover(disk, false);
+        WalHarness.recover(disk, false);
         List<String> forced = new ArrayList<>();
         List<String> read = new ArrayList<>();
         for (MemoryDisk.Access access : disk.accesses) {
@@ -186,23 +186,22 @@ final class DiskRulesTest {
     @DisplayName("R9: recovery rewrites and fsyncs the records that have no proof of an fsync")
     void rewritesUnprovenTail() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness =
-                JournalHarness.start(disk, false).drain().append(1, 1, 2, 10).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain().append(1, 1, 2, 10).drain();
         disk.failing = label -> label.startsWith("submit segment-");
         harness.append(3, 1, 2, 10).drain();
         MemoryDisk next = disk.killed();
-        assertThat(JournalHarness.recover(next, false).log().last())
+        assertThat(WalHarness.recover(next, false).log().last())
                 .as("in the page cache")
                 .isEqualTo(4);
         MemoryDisk cut = next.afterPowerFailure(unit -> MemoryDisk.SectorState.OLD);
-        assertThat(JournalHarness.recover(cut, false).log().last()).as("on the disk").isEqualTo(4);
+        assertThat(WalHarness.recover(cut, false).log().last()).as("on the disk").isEqualTo(4);
     }
 
     @Test
     @DisplayName("R10, R11: a segment is zero-filled, fsynced, renamed and registered before use")
     void preparesSegmentBeforeUsingIt() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         work(harness);
         assertThat(disk.labels)
                 .containsSubsequence(
@@ -218,7 +217,7 @@ final class DiskRulesTest {
         int first = disk.labels.indexOf(used);
         int named = disk.labels.indexOf("rename spare.tmp");
         assertThat(disk.labels.subList(named, first)).contains("directory", "force identity");
-        assertThat(disk.bytes(NEXT)).hasSize((int) JournalHarness.TINY.segmentBytes());
+        assertThat(disk.bytes(NEXT)).hasSize((int) WalHarness.LIMITS.segmentBytes());
     }
 
     @Test
@@ -226,7 +225,7 @@ final class DiskRulesTest {
     void deletesFileOnlyAfterReplacementIsDurable() {
         MemoryDisk disk = voted();
         disk.labels.clear();
-        JournalHarness.recover(disk, false);
+        WalHarness.recover(disk, false);
         assertThat(disk.labels)
                 .containsSubsequence(
                         "force tail.tmp",
@@ -244,11 +243,11 @@ final class DiskRulesTest {
     @DisplayName("R11, R15: a full disk at any step of preallocating a segment is survived")
     void survivesFullDiskDuringPreallocation(String where) {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         disk.full = label -> label.equals(where);
         harness.append(1, 1, 11, 900).drain();
         assertThat(harness.journal.isDiskFull()).isTrue();
-        assertThat(harness.model.failed).isNull();
+        assertThat(harness.model.failure).isNull();
         assertThat(disk.list()).doesNotContain("spare.tmp");
 
         disk.full = label -> false;
@@ -274,10 +273,10 @@ final class DiskRulesTest {
     @DisplayName("R15: a full disk stops the member if durable state depends on the write")
     void fullDiskElsewhereStopsMember(String where) {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         disk.full = label -> label.matches(where);
         work(harness);
-        assertThat(harness.model.failed).contains("no space left");
+        assertThat(harness.model.failure).contains("no space left");
         assertThat(harness.journal.isDiskFull()).isFalse();
     }
 
@@ -286,42 +285,42 @@ final class DiskRulesTest {
     void recoversOnFullDisk() throws IOException {
         MemoryDisk disk = voted();
         disk.capacity = used(disk);
-        assertThat(JournalHarness.recover(disk, false).log().last()).isEqualTo(1);
+        assertThat(WalHarness.recover(disk, false).log().last()).isEqualTo(1);
         disk.close();
 
         // Killed while preallocating the next segment: recovery deletes the partial file.
         disk.capacity = Long.MAX_VALUE;
-        disk.create("spare.tmp", JournalHarness.TINY.segmentBytes());
+        disk.create("spare.tmp", WalHarness.LIMITS.segmentBytes());
         disk.capacity = used(disk);
-        assertThat(JournalHarness.recover(disk, false).log().last()).isEqualTo(1);
+        assertThat(WalHarness.recover(disk, false).log().last()).isEqualTo(1);
         disk.close();
 
         disk.capacity = used(disk);
         assertThat(refusalReason(disk)).startsWith("the disk is full");
         disk.capacity = Long.MAX_VALUE;
-        assertThat(JournalHarness.recover(disk, false).hardState()).isEqualTo(VOTE);
+        assertThat(WalHarness.recover(disk, false).hardState()).isEqualTo(VOTE);
     }
 
     @Test
     @DisplayName("R15: the last preallocated segment is reserved for recovery")
     void keepsOneSegmentInReserveForRecovery() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         disk.capacity = used(disk);
         harness.append(1, 1, 22, 900);
-        assertThatThrownBy(harness::drain).hasMessage("appends never became durable");
+        assertThatThrownBy(harness::drain).hasMessage("appends did not complete");
         assertThat(harness.journal.isDiskFull()).isTrue();
         assertThat(harness.model.persisted).isZero();
         MemoryDisk next = disk.killed();
         next.capacity = used(next);
-        assertThat(JournalHarness.recover(next, false).log().last()).isBetween(11L, 21L);
+        assertThat(WalHarness.recover(next, false).log().last()).isBetween(11L, 21L);
     }
 
     @Test
     @DisplayName("a missing segment is detected even if preallocated ones follow it")
     void detectsMissingSegmentBeforePreallocatedOnes() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         disk.full = label -> label.endsWith("spare.tmp");
         harness.append(1, 1, 14, 900).drain();
         assertThat(harness.journal.isDiskFull()).isTrue();
@@ -344,7 +343,7 @@ final class DiskRulesTest {
             disk.capacity = used(disk);
             disk.powerFailsAfter = disk.operations + cut;
             try {
-                Recovery.open(disk, JournalHarness.IDENTITY, false, JournalHarness.TINY);
+                Recovery.open(disk, WalHarness.IDENTITY, false, WalHarness.LIMITS);
                 killed = false;
             } catch (MemoryDisk.PowerFailure _) {
                 // As intended.
@@ -354,8 +353,8 @@ final class DiskRulesTest {
             String outcome = refusalReason(next);
             if (outcome.startsWith("the disk is full")) {
                 assertThat(next.list()).as("the partial file").doesNotContain("tail.tmp");
-                next.capacity += JournalHarness.TINY.segmentBytes();
-                assertThat(JournalHarness.recover(next, false).log().last()).isOne();
+                next.capacity += WalHarness.LIMITS.segmentBytes();
+                assertThat(WalHarness.recover(next, false).log().last()).isOne();
             } else {
                 assertThat(outcome).startsWith("not refused");
                 again++;
@@ -373,9 +372,9 @@ final class DiskRulesTest {
     void mapsNoFileIntoMemory(@TempDir Path directory) throws IOException {
         Path maps = Path.of("/proc/self/maps");
         Assumptions.assumeTrue(Files.exists(maps));
-        JournalHarness harness = JournalHarness.start(FileDisk.open(directory), true).drain();
+        WalHarness harness = WalHarness.create(FileDisk.open(directory), true).drain();
         harness.vote(1, 3).append(1, 1, 30, 500).drain();
-        assertThat(harness.read()).isEmpty();
+        assertThat(harness.readLog()).isEmpty();
         assertThat(Files.readString(maps)).doesNotContain(directory.toRealPath().toString());
         harness.journal.close();
     }
@@ -383,12 +382,12 @@ final class DiskRulesTest {
     @Test
     @DisplayName("R21: the directory is locked, and its lock names the owner")
     void locksDirectoryAndNamesOwner(@TempDir Path directory) throws IOException {
-        JournalHarness harness = JournalHarness.start(FileDisk.open(directory), true).drain();
+        WalHarness harness = WalHarness.create(FileDisk.open(directory), true).drain();
         assertThat(Files.readString(directory.resolve("lock")))
                 .isEqualTo("member a, start 1234567890abcdef");
         assertThat(refusalReason(FileDisk.open(directory)))
                 .contains("is in use by member a, start 1234567890abcdef");
-        assertThat(harness.drain().model.failed)
+        assertThat(harness.drain().model.failure)
                 .as("the failed attempt left the lock intact")
                 .isNull();
         harness.journal.close();
@@ -399,7 +398,7 @@ final class DiskRulesTest {
     @DisplayName("R21: a member whose lock was taken or replaced stops at its next step")
     void stopsAfterLosingLock(@TempDir Path directory) throws IOException {
         for (String how : List.of("other owner", "replaced", "removed")) {
-            JournalHarness harness = JournalHarness.start(FileDisk.open(directory), true).drain();
+            WalHarness harness = WalHarness.create(FileDisk.open(directory), true).drain();
             Path lock = directory.resolve("lock");
             if (how.equals("replaced")) {
                 Path other = directory.resolve("other");
@@ -411,7 +410,7 @@ final class DiskRulesTest {
                 Files.writeString(lock, "member b, start 1");
             }
             harness.journal.turn(Lane.PREPARE);
-            assertThat(harness.model.failed).as(how).startsWith("lock:");
+            assertThat(harness.model.failure).as(how).startsWith("lock:");
             harness.vote(7, 7).journal.turn(Lane.VOTE);
             assertThat(harness.model.saved).as("no vote without the lock").isZero();
             harness.journal.close();
@@ -434,7 +433,7 @@ final class DiskRulesTest {
     void eachStartIncrementsBootEpoch() {
         MemoryDisk disk = new MemoryDisk();
         for (int start = 1; start < 4; start++) {
-            assertThat(JournalHarness.recover(disk, false).identity().bootEpoch()).isEqualTo(start);
+            assertThat(WalHarness.recover(disk, false).identity().bootEpoch()).isEqualTo(start);
             disk = disk.afterPowerFailure(unit -> MemoryDisk.SectorState.OLD);
         }
     }
@@ -445,7 +444,7 @@ final class DiskRulesTest {
         MemoryDisk former = voted();
         Identity next = Identity.expected(0xc1c1c1c1L, new ServerId(0xa), 77, "a=b");
         MemoryDisk wiped = new MemoryDisk();
-        assertThat(Recovery.open(wiped, next, false, JournalHarness.TINY))
+        assertThat(Recovery.open(wiped, next, false, WalHarness.LIMITS))
                 .isInstanceOfSatisfying(
                         Opening.Recovered.class,
                         found -> assertThat(found.identity().incarnation()).isEqualTo(77));
@@ -459,7 +458,7 @@ final class DiskRulesTest {
         // Old records under the new incarnation's segment header fail their checksums.
         MemoryDisk mixed = wiped.copy();
         System.arraycopy(former.bytes(SEGMENT), 12288, mixed.bytes(SEGMENT), 12288, 4096);
-        assertThat(JournalHarness.recover(mixed, false).log().isEmpty()).isTrue();
+        assertThat(WalHarness.recover(mixed, false).log().isEmpty()).isTrue();
     }
 
     @Test

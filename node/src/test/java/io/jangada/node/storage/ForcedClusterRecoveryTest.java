@@ -6,6 +6,8 @@ import io.jangada.raft.Entries;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
+import io.jangada.sim.wal.WalHarness;
+import io.jangada.sim.wal.WalModel;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -15,16 +17,16 @@ import java.util.Random;
 
 /** Tests forcing a new single-member cluster, including power failures at every step. */
 final class ForcedClusterRecoveryTest {
-    private static final long OLD = JournalHarness.IDENTITY.clusterId();
+    private static final long OLD = WalHarness.IDENTITY.clusterId();
     private static final long NEW = 0xd2d2d2d2L;
-    private static final ServerId SELF = JournalHarness.IDENTITY.memberId();
+    private static final ServerId SELF = WalHarness.IDENTITY.memberId();
     private static final Members THREE = Members.of(SELF, new ServerId(0xb), new ServerId(0xc));
     private static final Members ONE = Members.of(SELF);
 
     /** Twelve entries of a cluster of three, the first of them the configuration. */
     private static MemoryDisk survivor() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         harness.configure(1, 1, THREE).append(2, 1, 8, 700).drain().vote(3, 0xb).drain();
         harness.append(10, 3, 2, 900).drain().append(12, 3, 1, 20).drain();
         disk.close();
@@ -37,10 +39,7 @@ final class ForcedClusterRecoveryTest {
 
     private static Opening force(Disk disk, long clusterId) {
         return Recovery.forceNewCluster(
-                disk,
-                JournalHarness.IDENTITY,
-                new NewCluster(clusterId, _ -> ONE),
-                JournalHarness.TINY);
+                disk, WalHarness.IDENTITY, new NewCluster(clusterId, _ -> ONE), WalHarness.LIMITS);
     }
 
     private static Opening.Recovered forced(Disk disk) {
@@ -55,7 +54,7 @@ final class ForcedClusterRecoveryTest {
     }
 
     private static Opening open(Disk disk, long clusterId) {
-        Identity identity = JournalHarness.IDENTITY;
+        Identity identity = WalHarness.IDENTITY;
         return Recovery.open(
                 disk,
                 Identity.expected(
@@ -64,7 +63,7 @@ final class ForcedClusterRecoveryTest {
                         identity.incarnation(),
                         identity.initialCluster()),
                 false,
-                JournalHarness.TINY);
+                WalHarness.LIMITS);
     }
 
     private static String refusal(Opening opening) {
@@ -99,7 +98,7 @@ final class ForcedClusterRecoveryTest {
     @Test
     void newTermExceedsTermOfVote() {
         MemoryDisk disk = survivor();
-        JournalHarness.restart(disk, false, new JournalHarness.Model()).vote(9, 0xc).drain();
+        WalHarness.reopen(disk, false, new WalModel()).vote(9, 0xc).drain();
         disk.close();
         assertThat(forced(disk).log().term(13)).isEqualTo(10);
     }
@@ -200,7 +199,7 @@ final class ForcedClusterRecoveryTest {
     @Test
     void refusesWithoutSnapshotOfCompactedEntries() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain().configure(1, 1, THREE);
+        WalHarness harness = WalHarness.create(disk, false).drain().configure(1, 1, THREE);
         harness.append(2, 1, 15, 700).drain().append(17, 1, 8, 700).drain();
         harness.compact(20).drain().configure(25, 1, THREE).drain();
         disk.close();
@@ -231,14 +230,14 @@ final class ForcedClusterRecoveryTest {
         // Force again, from the new cluster to a third one.
         Identity second =
                 Identity.expected(
-                        NEW, SELF, 0x1234567890abcdefL, JournalHarness.IDENTITY.initialCluster());
+                        NEW, SELF, 0x1234567890abcdefL, WalHarness.IDENTITY.initialCluster());
         Opening.Recovered found =
                 recovered(
                         Recovery.forceNewCluster(
                                 disk,
                                 second,
                                 new NewCluster(0xe3e3L, _ -> ONE),
-                                JournalHarness.TINY));
+                                WalHarness.LIMITS));
         assertThat(found.identity().clusterId()).isEqualTo(0xe3e3L);
         assertThat(found.log().last()).isEqualTo(14);
         disk.close();

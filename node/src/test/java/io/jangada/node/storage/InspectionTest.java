@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.sim.wal.WalHarness;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -28,11 +29,11 @@ import java.util.stream.Stream;
 final class InspectionTest {
     private static final int STEP = 13;
     static final Members THREE =
-            Members.of(JournalHarness.IDENTITY.memberId(), new ServerId(0xb), new ServerId(0xc));
+            Members.of(WalHarness.IDENTITY.memberId(), new ServerId(0xb), new ServerId(0xc));
 
     private static MemoryDisk directory() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain().vote(1, 0xa).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain().vote(1, 0xa).drain();
         harness.configure(1, 1, THREE).append(2, 1, 7, 700).drain().compact(6).drain();
         harness.append(9, 1, 3, 900).drain().vote(2, 0xb).append(12, 2, 2, 900).drain();
         harness.snapshot(10, 1).append(14, 2, 1, 20).drain();
@@ -41,13 +42,13 @@ final class InspectionTest {
     }
 
     private static Inspection inspect(Disk disk) throws IOException {
-        return Inspection.of(disk, JournalHarness.IDENTITY, false);
+        return Inspection.of(disk, WalHarness.IDENTITY, false);
     }
 
     @Test
     void reportsContentsOfIntactDirectory() throws IOException {
         MemoryDisk disk = directory();
-        Opening.Recovered started = JournalHarness.recover(disk.copy(), false);
+        Opening.Recovered started = WalHarness.recover(disk.copy(), false);
         Inspection found = inspect(disk);
         assertThat(found.findings()).isEmpty();
         assertThat(found.isRefused()).isFalse();
@@ -68,7 +69,7 @@ final class InspectionTest {
     @Test
     void readsCommandsOfTheLogButNotTruncatedOnes() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         harness.append(1, 1, 4, 0).drain().vote(2, 0xb).append(2, 2, 1, 0).drain();
         disk.close();
         List<String> found = new ArrayList<>();
@@ -90,10 +91,9 @@ final class InspectionTest {
             for (int at = 0; at < disk.bytes(file).length; at += STEP) {
                 MemoryDisk damaged = disk.copy();
                 damaged.bytes(file)[at] ^= (byte) (1 << at % 8);
-                Inspection found = Inspection.of(damaged.copy(), JournalHarness.IDENTITY, alone);
+                Inspection found = Inspection.of(damaged.copy(), WalHarness.IDENTITY, alone);
                 List<String> lines = found.findings().stream().map(Finding::what).toList();
-                switch (Recovery.open(
-                        damaged, JournalHarness.IDENTITY, alone, JournalHarness.TINY)) {
+                switch (Recovery.open(damaged, WalHarness.IDENTITY, alone, WalHarness.LIMITS)) {
                     case Opening.Refused(String reason) -> {
                         assertThat(found.isRefused()).as("%s at %d", file, at).isTrue();
                         assertThat(lines).contains(reason);
@@ -132,12 +132,8 @@ final class InspectionTest {
     @Test
     void verifiesOlderSnapshots() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness =
-                JournalHarness.start(disk, false)
-                        .drain()
-                        .append(1, 1, 8, 100)
-                        .drain()
-                        .snapshot(3, 1);
+        WalHarness harness =
+                WalHarness.create(disk, false).drain().append(1, 1, 8, 100).drain().snapshot(3, 1);
         MemoryDisk early = disk.copy();
         harness.drain().snapshot(6, 1).drain();
         disk.close();
@@ -165,7 +161,7 @@ final class InspectionTest {
     /** A log of several segments, of a member that started alone and has peers now. */
     static MemoryDisk grown() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, true).drain().vote(1, 0xa).drain();
+        WalHarness harness = WalHarness.create(disk, true).drain().vote(1, 0xa).drain();
         for (int at = 1; at < GROWN; at += 5) {
             harness.append(at, 1, 5, 700).drain();
         }
@@ -181,7 +177,7 @@ final class InspectionTest {
     @Test
     void usableEntryIsWhatMemberWouldKeepAlone() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain().vote(1, 0xa).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain().vote(1, 0xa).drain();
         harness.append(1, 1, 8, 100).drain().append(9, 1, 3, 100).drain();
         assertThat(inspect(disk.killed()).usable()).isEqualTo(new Inspection.Place(11, 1));
         MemoryDisk suspect = disk.killed();
@@ -199,14 +195,14 @@ final class InspectionTest {
     @Test
     void snapshotConfigurationSupersedesEarlierEntries() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, true).drain().vote(1, 0xa).drain();
+        WalHarness harness = WalHarness.create(disk, true).drain().vote(1, 0xa).drain();
         harness.append(1, 1, 4, 700).drain().configure(5, 1, THREE).append(6, 1, 6, 900).drain();
-        Members one = Members.of(JournalHarness.IDENTITY.memberId());
+        Members one = Members.of(WalHarness.IDENTITY.memberId());
         harness.snapshot(10, 1, one).append(12, 1, 1, 9).drain();
         disk.close();
         RepairTest.corruptEntry(disk, 3);
         RepairTest.corruptEntry(disk, 5);
-        Inspection found = Inspection.of(disk, JournalHarness.IDENTITY, true);
+        Inspection found = Inspection.of(disk, WalHarness.IDENTITY, true);
         assertThat(found.isRefused()).isFalse();
         assertThat(found.members()).isEqualTo(one);
         assertThat(found.hides()).isFalse();
@@ -216,17 +212,17 @@ final class InspectionTest {
     @Test
     void findsLatestConfigurationBeyondCorruption() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, true).drain().vote(1, 0xa).drain();
+        WalHarness harness = WalHarness.create(disk, true).drain().vote(1, 0xa).drain();
         harness.append(1, 1, 4, 700).drain();
         harness.configure(5, 1, THREE).append(6, 1, 6, 900).drain().append(12, 1, 1, 9).drain();
         disk.close();
         RepairTest.corruptEntry(disk, 3);
-        Inspection found = Inspection.of(disk.copy(), JournalHarness.IDENTITY, true);
+        Inspection found = Inspection.of(disk.copy(), WalHarness.IDENTITY, true);
         assertThat(found.usable()).isEqualTo(new Inspection.Place(2, 1));
         assertThat(found.members()).isEqualTo(THREE);
         assertThat(found.hides()).isFalse();
         RepairTest.corruptEntry(disk, 5);
-        Inspection hidden = Inspection.of(disk, JournalHarness.IDENTITY, true);
+        Inspection hidden = Inspection.of(disk, WalHarness.IDENTITY, true);
         assertThat(hidden.members()).isNull();
         assertThat(hidden.hides()).isTrue();
     }
@@ -235,10 +231,7 @@ final class InspectionTest {
     void reportsDirectoryOfAnotherCluster() throws IOException {
         Identity other =
                 Identity.expected(
-                        7,
-                        JournalHarness.IDENTITY.memberId(),
-                        3,
-                        JournalHarness.IDENTITY.initialCluster());
+                        7, WalHarness.IDENTITY.memberId(), 3, WalHarness.IDENTITY.initialCluster());
         assertThat(Inspection.of(directory(), other, false).findings())
                 .extracting(Finding::what)
                 .containsExactly("identity: the directory belongs to cluster c1c1c1c1, not 7");
@@ -262,7 +255,7 @@ final class InspectionTest {
     void changesNoRealFileAndRespectsLockOfRunningMember(@TempDir Path directory)
             throws IOException {
         Disk disk = FileDisk.open(directory);
-        JournalHarness.start(disk, true).drain().append(1, 1, 5, 100).drain();
+        WalHarness.create(disk, true).drain().append(1, 1, 5, 100).drain();
         assertThatThrownBy(() -> inspectReadOnly(directory))
                 .isInstanceOf(Disk.InUse.class)
                 .hasMessageContaining(" is in use by member ");
@@ -276,7 +269,7 @@ final class InspectionTest {
 
     private static Inspection inspectReadOnly(Path directory) throws IOException {
         try (Disk disk = ReadOnlyDisk.open(directory, (_, _) -> {})) {
-            return Inspection.of(disk, JournalHarness.IDENTITY, true);
+            return Inspection.of(disk, WalHarness.IDENTITY, true);
         }
     }
 

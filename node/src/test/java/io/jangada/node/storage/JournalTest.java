@@ -7,6 +7,10 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
+import io.jangada.sim.wal.WalHarness;
+import io.jangada.sim.wal.WalModel;
+import io.jangada.sim.wal.WalModel.ModelEntry;
+import io.jangada.sim.wal.WalRecoveryChecker;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,10 +31,10 @@ final class JournalTest {
         for (int seed = 0; seed < 40; seed++) {
             Random random = new Random(seed);
             MemoryDisk disk = new MemoryDisk();
-            JournalHarness harness = JournalHarness.start(disk, false).drain();
+            WalHarness harness = WalHarness.create(disk, false).drain();
             long term = 1;
             for (int step = 0; step < 60; step++) {
-                List<JournalHarness.ModelEntry> state = harness.model.states.getLast();
+                List<ModelEntry> state = harness.model.states.getLast();
                 int size = state.size();
                 int first = random.nextInt(4) > 0 ? size + 1 : 1 + random.nextInt(size + 1);
                 term = first <= size ? term + 1 : term;
@@ -39,14 +43,14 @@ final class JournalTest {
                     harness.vote(term, 0).drain();
                 }
                 if (random.nextInt(12) == 0) {
-                    List<JournalHarness.ModelEntry> want = harness.drain().model.states.getLast();
+                    List<ModelEntry> want = harness.drain().model.states.getLast();
                     disk = disk.killed();
-                    harness = JournalHarness.restart(disk, false, harness.model);
+                    harness = WalHarness.reopen(disk, false, harness.model);
                     assertThat(harness.model.states.getLast()).as("seed %d", seed).isEqualTo(want);
                     harness.drain();
                 }
             }
-            assertThat(harness.drain().model.failed).isNull();
+            assertThat(harness.drain().model.failure).isNull();
         }
     }
 
@@ -54,10 +58,10 @@ final class JournalTest {
     void failedWriteOrFsyncStopsJournal() {
         for (String label : List.of("write segment-.*", "submit segment-.*", "submit vote at .*")) {
             MemoryDisk disk = new MemoryDisk();
-            JournalHarness harness = JournalHarness.start(disk, false).drain();
+            WalHarness harness = WalHarness.create(disk, false).drain();
             disk.failing = found -> found.matches(label);
             harness.vote(1, 7).append(1, 1, 1, 10).drain();
-            assertThat(harness.model.failed).contains("failed");
+            assertThat(harness.model.failure).contains("failed");
             disk.failing = found -> false;
             int operations = disk.operations;
             int persisted = harness.model.persisted;
@@ -70,7 +74,7 @@ final class JournalTest {
     @Test
     void reportsDurationOfWriteInFlight() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         List<Long> taken = new ArrayList<>();
         disk.failing =
                 label -> {
@@ -90,45 +94,45 @@ final class JournalTest {
     @Test
     void rewritesPageCacheDataAfterFailedFsync() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         harness.append(1, 1, 2, 10).drain();
         disk.failing = label -> label.startsWith("submit segment-");
         harness.append(3, 1, 2, 10).drain();
-        assertThat(harness.model.failed).contains("failed");
-        harness.model.failed = null;
+        assertThat(harness.model.failure).contains("failed");
+        harness.model.failure = null;
         MemoryDisk next = disk.killed();
-        JournalHarness again = JournalHarness.restart(next, false, harness.model);
+        WalHarness again = WalHarness.reopen(next, false, harness.model);
         assertThat(again.model.states.getLast()).hasSize(4);
         MemoryDisk cut = next.afterPowerFailure(unit -> MemoryDisk.SectorState.OLD);
-        assertThat(DurabilityChecker.findViolation(cut, false, again.model)).isNull();
+        assertThat(WalRecoveryChecker.check(cut, false, again.model).violation()).isNull();
     }
 
     @Test
     void corruptLastBatchIsSuspectUntilResent() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         harness.append(1, 1, 2, 10).drain().append(3, 2, 2, 10).drain();
         disk.close();
         byte[] segment = disk.bytes("segment-0000000000000001");
         segment[16384 + WalRecordHeader.BYTES + 2] ^= 1;
         for (int start = 0; start < 3; start++) {
-            Opening.Recovered found = JournalHarness.recover(disk, false);
+            Opening.Recovered found = WalHarness.recover(disk, false);
             assertThat(found.suspectFrom()).isEqualTo(3);
             assertThat(found.log().last()).isEqualTo(4);
             assertThat(found.log().term(3)).isEqualTo(2);
             assertThat(found.log().size(3)).isEqualTo(4 + 10);
             disk.close();
         }
-        JournalHarness again = JournalHarness.restart(disk, false, harness.model);
+        WalHarness again = WalHarness.reopen(disk, false, harness.model);
         again.append(3, 2, 2, 30).drain();
         disk.close();
-        assertThat(JournalHarness.recover(disk, false).suspectFrom()).isEqualTo(5);
+        assertThat(WalHarness.recover(disk, false).suspectFrom()).isEqualTo(5);
     }
 
     @Test
     void laterSuspectEntriesSurviveResendOfEarlierOnes() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         harness.append(1, 1, 2, 10).drain().append(3, 2, 3, 10).drain();
         disk.close();
         byte[] segment = disk.bytes("segment-0000000000000001");
@@ -149,7 +153,7 @@ final class JournalTest {
     @Test
     void truncatesSuspectEntriesThatConflictWithLeader() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         harness.append(1, 1, 2, 10).drain().append(3, 2, 3, 10).drain();
         disk.close();
         byte[] segment = disk.bytes("segment-0000000000000001");
@@ -166,7 +170,7 @@ final class JournalTest {
      * again.
      */
     private static Opening.Recovered resend(MemoryDisk disk, long first, long... terms) {
-        JournalHarness harness = JournalHarness.restart(disk, false, new JournalHarness.Model());
+        WalHarness harness = WalHarness.reopen(disk, false, new WalModel());
         Payload payload = new Payload(Payload.Kind.COMMAND, Bytes.utf8("again"));
         int[] sizes = new int[terms.length];
         Arrays.fill(sizes, payload.size());
@@ -178,9 +182,9 @@ final class JournalTest {
         while (harness.journal.turn(Lane.APPEND)) {
             // Runs until everything is written.
         }
-        assertThat(harness.model.failed).isNull();
+        assertThat(harness.model.failure).isNull();
         disk.close();
-        return JournalHarness.recover(disk, false);
+        return WalHarness.recover(disk, false);
     }
 
     @Test
@@ -191,7 +195,7 @@ final class JournalTest {
         for (int start = 0; start < 3; start++) {
             disk.accesses.clear();
             Opening.Recovered found =
-                    (Opening.Recovered) Recovery.open(disk, JournalHarness.IDENTITY, false, limits);
+                    (Opening.Recovered) Recovery.open(disk, WalHarness.IDENTITY, false, limits);
             assertThat(disk.accesses)
                     .filteredOn(access -> access.kind().equals("read"))
                     .allMatch(access -> access.to() - access.from() < large.size() + 4096);
@@ -206,7 +210,7 @@ final class JournalTest {
 
     @Test
     void cachesEntriesUntilDurable() {
-        JournalHarness harness = JournalHarness.start(new MemoryDisk(), false).drain();
+        WalHarness harness = WalHarness.create(new MemoryDisk(), false).drain();
         harness.append(1, 1, 20, 900);
         assertThat(harness.journal.cached(1, 20)).hasSize(20);
         harness.drain().append(21, 1, 1, 1);
@@ -218,18 +222,18 @@ final class JournalTest {
     @Test
     void refusesLockedOrForeignDirectory() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness.start(disk, false).drain();
-        assertThat(reason(disk, JournalHarness.IDENTITY)).contains("in use");
+        WalHarness.create(disk, false).drain();
+        assertThat(reason(disk, WalHarness.IDENTITY)).contains("in use");
         disk.close();
         Identity member = Identity.expected(0xc1c1c1c1L, new ServerId(0xb), 5, "");
         assertThat(reason(disk, member)).contains("belongs to member a, not b");
         Identity cluster = Identity.expected(7, new ServerId(0xa), 5, "");
         assertThat(reason(disk, cluster)).contains("belongs to cluster c1c1c1c1, not 7");
-        assertThat(JournalHarness.recover(disk, false).identity().bootEpoch()).isEqualTo(2);
+        assertThat(WalHarness.recover(disk, false).identity().bootEpoch()).isEqualTo(2);
     }
 
     private static String reason(Disk disk, Identity expected) {
-        return switch (Recovery.open(disk, expected, false, JournalHarness.TINY)) {
+        return switch (Recovery.open(disk, expected, false, WalHarness.LIMITS)) {
             case Opening.Refused(String reason) -> reason;
             case Opening.Recovered recovered -> "recovered " + recovered;
         };
@@ -237,19 +241,18 @@ final class JournalTest {
 
     @Test
     void worksOnRealFiles(@TempDir Path directory) throws IOException {
-        JournalHarness harness =
-                JournalHarness.start(FileDisk.open(directory.resolve("a/b")), true).drain();
+        WalHarness harness =
+                WalHarness.create(FileDisk.open(directory.resolve("a/b")), true).drain();
         harness.vote(1, 3).append(1, 1, 30, 500).drain().append(20, 2, 30, 500).drain();
-        List<JournalHarness.ModelEntry> want = new ArrayList<>(harness.model.states.getLast());
-        assertThat(reason(FileDisk.open(directory.resolve("a/b")), JournalHarness.IDENTITY))
+        List<ModelEntry> want = new ArrayList<>(harness.model.states.getLast());
+        assertThat(reason(FileDisk.open(directory.resolve("a/b")), WalHarness.IDENTITY))
                 .contains("in use");
         Path other = Files.createSymbolicLink(directory.resolve("other"), directory.resolve("a"));
-        assertThat(reason(FileDisk.open(other.resolve("b")), JournalHarness.IDENTITY))
+        assertThat(reason(FileDisk.open(other.resolve("b")), WalHarness.IDENTITY))
                 .contains("in use");
         harness.journal.close();
-        JournalHarness again =
-                JournalHarness.restart(
-                        FileDisk.open(directory.resolve("a/b")), true, harness.model);
+        WalHarness again =
+                WalHarness.reopen(FileDisk.open(directory.resolve("a/b")), true, harness.model);
         assertThat(again.model.states.getLast()).isEqualTo(want);
         assertThat(again.recovered.warnings()).isEmpty();
         again.journal.close();

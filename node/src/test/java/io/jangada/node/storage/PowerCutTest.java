@@ -2,6 +2,10 @@ package io.jangada.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.sim.wal.WalHarness;
+import io.jangada.sim.wal.WalModel;
+import io.jangada.sim.wal.WalRecoveryChecker;
+
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -29,12 +33,12 @@ final class PowerCutTest {
     /** The workload that runs until the power fails. */
     @FunctionalInterface
     private interface Workload {
-        void run(MemoryDisk disk, boolean alone, JournalHarness.Model[] out);
+        void run(MemoryDisk disk, boolean alone, WalModel[] out);
     }
 
     /** A workload of appends, truncations, votes, segment rolls and a restart. */
-    private static void appendWorkload(MemoryDisk disk, boolean alone, JournalHarness.Model[] out) {
-        JournalHarness life = JournalHarness.start(disk, alone);
+    private static void appendWorkload(MemoryDisk disk, boolean alone, WalModel[] out) {
+        WalHarness life = WalHarness.create(disk, alone);
         out[0] = life.model;
         life.drain().vote(1, 0xa).drain().append(1, 1, 3, 10).drain();
         life.append(4, 1, 2, 300).append(6, 1, 1, 0).drain();
@@ -43,27 +47,26 @@ final class PowerCutTest {
         life.append(26, 3, 1, 900).drain().vote(3, 0xc).drain();
         life.append(27, 3, 3, 700).drain().append(30, 3, 1, 950).drain();
         disk.close();
-        JournalHarness second = JournalHarness.restart(disk, alone, life.model);
+        WalHarness second = WalHarness.reopen(disk, alone, life.model);
         second.drain().append(31, 3, 2, 60).drain().vote(4, 0).drain();
         second.append(30, 4, 1, 1000).drain().append(31, 4, 4, 1000).drain();
         disk.close();
     }
 
     /** A workload of compactions, resets and restarts. */
-    private static void compactionWorkload(
-            MemoryDisk disk, boolean alone, JournalHarness.Model[] out) {
-        JournalHarness life = JournalHarness.start(disk, alone);
+    private static void compactionWorkload(MemoryDisk disk, boolean alone, WalModel[] out) {
+        WalHarness life = WalHarness.create(disk, alone);
         out[0] = life.model;
         life.drain().vote(1, 0xa).drain().append(1, 1, 8, 700).drain();
         life.append(9, 1, 2, 700).compact(6).append(7, 2, 3, 900).drain();
         life.append(10, 2, 2, 900).drain().compact(11).drain();
         disk.close();
-        JournalHarness second = JournalHarness.restart(disk, alone, life.model).drain();
+        WalHarness second = WalHarness.reopen(disk, alone, life.model).drain();
         second.append(12, 2, 2, 800).reset(20, 3).append(21, 3, 1, 60).drain();
         second.append(22, 3, 2, 900).drain().compact(21).drain();
         second.append(24, 3, 2, 900).compact(23).drain();
         disk.close();
-        JournalHarness third = JournalHarness.restart(disk, alone, life.model).drain();
+        WalHarness third = WalHarness.reopen(disk, alone, life.model).drain();
         third.append(25, 4, 2, 900).drain().reset(30, 4).compact(30).drain();
         third.append(31, 4, 1, 100).drain();
         disk.close();
@@ -73,7 +76,7 @@ final class PowerCutTest {
      * Cuts the power after operation {@code cut} and passes the possible disk states to {@code
      * crashStates}.
      */
-    private static JournalHarness.@Nullable Model cut(
+    private static @Nullable WalModel cut(
             Workload life,
             int cut,
             boolean alone,
@@ -82,7 +85,7 @@ final class PowerCutTest {
         MemoryDisk disk = new MemoryDisk();
         disk.powerFailsAfter = cut;
         prepare.accept(disk);
-        JournalHarness.Model[] promises = {new JournalHarness.Model()};
+        WalModel[] promises = {new WalModel()};
         boolean done = true;
         try {
             life.run(disk, alone, promises);
@@ -94,7 +97,7 @@ final class PowerCutTest {
         return done ? null : promises[0];
     }
 
-    private static JournalHarness.Model last = new JournalHarness.Model();
+    private static WalModel last = new WalModel();
 
     private static void crashStates(MemoryDisk disk, int seed, Consumer<MemoryDisk> crashStates) {
         int pending = disk.unsyncedCount();
@@ -156,8 +159,9 @@ final class PowerCutTest {
                                     disk -> {},
                                     crashState -> {
                                         assertThat(
-                                                        DurabilityChecker.findViolation(
-                                                                crashState, alone, last))
+                                                        WalRecoveryChecker.check(
+                                                                        crashState, alone, last)
+                                                                .violation())
                                                 .as("cut after operation %d", now)
                                                 .isNull();
                                         checked[0]++;
@@ -193,7 +197,7 @@ final class PowerCutTest {
         @Nullable String noticed = null;
         for (int cut = 1; noticed == null; cut++) {
             List<MemoryDisk> crashStates = new ArrayList<>();
-            JournalHarness.Model promises =
+            WalModel promises =
                     cut(
                             PowerCutTest::appendWorkload,
                             cut,
@@ -201,7 +205,7 @@ final class PowerCutTest {
                             disk -> disk.skippedFsyncs = label -> label.matches(force),
                             crashStates::add);
             for (MemoryDisk crashState : crashStates) {
-                noticed = DurabilityChecker.findViolation(crashState, true, last);
+                noticed = WalRecoveryChecker.check(crashState, true, last).violation();
                 if (noticed != null) {
                     break;
                 }
@@ -225,11 +229,11 @@ final class PowerCutTest {
             disk.powerFailsAfter = cut;
             killed = false;
             try {
-                appendWorkload(disk, false, new JournalHarness.Model[1]);
+                appendWorkload(disk, false, new WalModel[1]);
             } catch (MemoryDisk.PowerFailure kill) {
                 killed = true;
             }
-            Opening.Recovered found = JournalHarness.recover(disk.copy(), false);
+            Opening.Recovered found = WalHarness.recover(disk.copy(), false);
             assertThat(found.suspectFrom())
                     .as("killed after operation %d", cut)
                     .isGreaterThan(found.log().last());
@@ -239,21 +243,22 @@ final class PowerCutTest {
     @Test
     void recoverySurvivesPowerCut() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness.Model[] promises = {new JournalHarness.Model()};
+        WalModel[] promises = {new WalModel()};
         appendWorkload(disk, false, promises);
         for (int cut = 1; cut < 40; cut++) {
             MemoryDisk start = disk.copy();
             start.powerFailsAfter = cut;
             try {
-                JournalHarness.recover(start, false);
+                WalHarness.recover(start, false);
             } catch (MemoryDisk.PowerFailure power) {
                 crashStates(
                         start,
                         cut,
                         crashState ->
                                 assertThat(
-                                                DurabilityChecker.findViolation(
-                                                        crashState, false, promises[0]))
+                                                WalRecoveryChecker.check(
+                                                                crashState, false, promises[0])
+                                                        .violation())
                                         .isNull());
             }
         }
@@ -268,15 +273,15 @@ final class PowerCutTest {
     void recoveryRenamesReserveSegment() {
         String reserve = "segment-0000000000000003";
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness life = JournalHarness.start(disk, false);
+        WalHarness life = WalHarness.create(disk, false);
         disk.failing = label -> label.equals("directory") && disk.list().contains(reserve);
         life.drain();
-        assertThat(life.model.failed).startsWith("preallocating " + reserve);
+        assertThat(life.model.failure).startsWith("preallocating " + reserve);
 
         MemoryDisk next = disk.killed();
-        JournalHarness.recover(next, false);
+        WalHarness.recover(next, false);
         assertThat(next.list()).contains(reserve);
         MemoryDisk cut = next.afterPowerFailure(unit -> MemoryDisk.SectorState.OLD);
-        assertThat(JournalHarness.recover(cut, false).log().isEmpty()).isTrue();
+        assertThat(WalHarness.recover(cut, false).log().isEmpty()).isTrue();
     }
 }

@@ -14,6 +14,9 @@ import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.recovery.WalSegmentScan;
 import io.jangada.node.internal.wal.VoteFile;
+import io.jangada.sim.wal.WalHarness;
+import io.jangada.sim.wal.WalModel;
+import io.jangada.sim.wal.WalModel.ModelEntry;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +40,7 @@ final class RepairTest {
     /** A directory with a complete log, or with a snapshot and a compacted log. */
     private static MemoryDisk directory(boolean compacted) {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, true).drain().vote(1, 0xa).drain();
+        WalHarness harness = WalHarness.create(disk, true).drain().vote(1, 0xa).drain();
         harness.append(1, 1, 7, 700).drain();
         int at = 8;
         if (compacted) {
@@ -52,23 +55,23 @@ final class RepairTest {
 
     private static Repair.Plan repair(Disk disk) throws IOException {
         try (disk) {
-            return Repair.carryOut(disk, JournalHarness.IDENTITY, true);
+            return Repair.carryOut(disk, WalHarness.IDENTITY, true);
         }
     }
 
     private static Opening.Recovered started(Disk disk) {
-        return JournalHarness.recover(disk, true);
+        return WalHarness.recover(disk, true);
     }
 
-    private static List<JournalHarness.ModelEntry> log(MemoryDisk disk) {
-        JournalHarness.Model found = new JournalHarness.Model();
-        JournalHarness.restart(disk, true, found);
+    private static List<ModelEntry> log(MemoryDisk disk) {
+        WalModel found = new WalModel();
+        WalHarness.reopen(disk, true, found);
         disk.close();
         return found.states.getLast();
     }
 
     private static String refusal(MemoryDisk disk) {
-        return Recovery.open(disk, JournalHarness.IDENTITY, true, JournalHarness.TINY)
+        return Recovery.open(disk, WalHarness.IDENTITY, true, WalHarness.LIMITS)
                         instanceof Opening.Refused(String reason)
                 ? reason
                 : "";
@@ -77,7 +80,7 @@ final class RepairTest {
     @Test
     void repairOfASoleMemberKeepsItsReadmissionButNotWhatItDemands() throws IOException {
         MemoryDisk disk = directory(false);
-        BootGuard before = BootGuard.open(disk, JournalHarness.IDENTITY, () -> 1, () -> 0);
+        BootGuard before = BootGuard.open(disk, WalHarness.IDENTITY, () -> 1, () -> 0);
         BootClaim claim = before.claim();
         Readmission readmission =
                 new Readmission(3, claim.incarnation(), claim.history().latest(), false);
@@ -88,7 +91,7 @@ final class RepairTest {
 
         assertThat(repair(disk).damages()).isNotEmpty();
 
-        BootGuard after = BootGuard.open(disk, JournalHarness.IDENTITY, () -> 2, () -> 0);
+        BootGuard after = BootGuard.open(disk, WalHarness.IDENTITY, () -> 2, () -> 0);
         assertThat(after.claim().readmission()).isEqualTo(3);
         assertThat(after.catchUpPosition()).isEqualTo(LogPosition.START);
         assertThat(after.isRefused()).isFalse();
@@ -97,16 +100,16 @@ final class RepairTest {
     @Test
     void repairOfAMemberWithPeersKeepsItsRefusal() throws IOException {
         MemoryDisk disk = directory(false);
-        assertThat(BootGuard.open(disk, JournalHarness.IDENTITY, () -> 1, () -> 0).markRefused())
+        assertThat(BootGuard.open(disk, WalHarness.IDENTITY, () -> 1, () -> 0).markRefused())
                 .isTrue();
         corruptEntry(disk, 9);
 
         try (disk) {
-            assertThat(Repair.carryOut(disk, JournalHarness.IDENTITY, false).kept()).isEqualTo(8);
+            assertThat(Repair.carryOut(disk, WalHarness.IDENTITY, false).kept()).isEqualTo(8);
         }
 
         assertThat(disk.list()).anyMatch(name -> name.startsWith("cut-1-"));
-        assertThat(BootGuard.open(disk, JournalHarness.IDENTITY, () -> 2, () -> 0).isRefused())
+        assertThat(BootGuard.open(disk, WalHarness.IDENTITY, () -> 2, () -> 0).isRefused())
                 .isTrue();
     }
 
@@ -129,7 +132,7 @@ final class RepairTest {
     @ValueSource(booleans = {true, false})
     void keepsIntactPrefixWhicheverByteIsCorrupt(boolean compacted) throws IOException {
         MemoryDisk disk = directory(compacted);
-        List<JournalHarness.ModelEntry> whole = log(disk.copy());
+        List<ModelEntry> whole = log(disk.copy());
         Map<String, Integer> counts = new TreeMap<>();
         for (String file : disk.list()) {
             for (int at = 0; at < disk.bytes(file).length; at += STEP) {
@@ -146,7 +149,7 @@ final class RepairTest {
                     assertThat(refusal(damaged)).isNotEmpty();
                     continue;
                 }
-                List<JournalHarness.ModelEntry> log = log(damaged);
+                List<ModelEntry> log = log(damaged);
                 assertThat(log.size()).as("%s at %d", file, at).isEqualTo((int) plan.kept());
                 for (int i = 0; i < log.size(); i++) {
                     boolean same = log.get(i).equals(whole.get(i));
@@ -170,8 +173,8 @@ final class RepairTest {
             try {
                 StorageId origin =
                         new StorageId(
-                                JournalHarness.IDENTITY.clusterId(),
-                                JournalHarness.IDENTITY.incarnation(),
+                                WalHarness.IDENTITY.clusterId(),
+                                WalHarness.IDENTITY.incarnation(),
                                 0);
                 for (WalSegmentScan.ScannedRecord found :
                         WalSegmentScan.read(disk, file, number, origin, 1).records) {
@@ -196,7 +199,7 @@ final class RepairTest {
                 .contains("corrupt or missing, although it had been fsynced");
         Repair.Plan looked;
         try (MemoryDisk copy = disk.copy()) {
-            looked = Repair.plan(copy, JournalHarness.IDENTITY, true);
+            looked = Repair.plan(copy, WalHarness.IDENTITY, true);
         }
         Repair.Plan done = repair(disk);
         assertThat(done).isEqualTo(looked);
@@ -204,8 +207,8 @@ final class RepairTest {
         assertThat(done.lost()).isEqualTo(17);
         assertThat(done.impossible()).isNull();
         for (int i = 0; i < 3; i++) {
-            JournalHarness.Model found = new JournalHarness.Model();
-            JournalHarness harness = JournalHarness.restart(disk, true, found);
+            WalModel found = new WalModel();
+            WalHarness harness = WalHarness.reopen(disk, true, found);
             assertThat(found.states.getLast()).hasSize(8 + 4 * i);
             harness.append(9 + 4 * i, 3 + i, 4, 900).drain();
             disk.close();
@@ -219,7 +222,7 @@ final class RepairTest {
         int before = disk.operations;
         try (MemoryDisk copy = disk.copy()) {
             int none = copy.operations;
-            assertThat(Repair.plan(copy, JournalHarness.IDENTITY, true).damages()).isNotEmpty();
+            assertThat(Repair.plan(copy, WalHarness.IDENTITY, true).damages()).isNotEmpty();
             assertThat(copy.operations).isEqualTo(none);
         }
         repair(disk);
@@ -248,7 +251,7 @@ final class RepairTest {
     @Test
     void fallsBackToOlderSnapshotAndDropsLog() throws IOException {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, true).drain().vote(1, 0xa).drain();
+        WalHarness harness = WalHarness.create(disk, true).drain().vote(1, 0xa).drain();
         harness.append(1, 1, 8, 700).drain().append(9, 1, 8, 700).drain().snapshot(3, 1).drain();
         MemoryDisk early = disk.copy();
         harness.append(17, 1, 8, 700).drain().compact(20).drain().append(25, 1, 3, 900).drain();
@@ -271,10 +274,7 @@ final class RepairTest {
         assertThat(plan.kept()).isEqualTo(3);
         assertThat(plan.lost()).isEqualTo(27);
         assertThat(log(damaged)).hasSize(3);
-        assertThat(
-                        JournalHarness.restart(damaged, true, new JournalHarness.Model())
-                                .append(4, 2, 3, 900)
-                                .drain())
+        assertThat(WalHarness.reopen(damaged, true, new WalModel()).append(4, 2, 3, 900).drain())
                 .isNotNull();
         damaged.close();
         assertThat(log(damaged)).hasSize(6);
@@ -322,7 +322,7 @@ final class RepairTest {
             default -> corruptEntry(disk, 3);
         }
         boolean readable = what.equals("command");
-        Inspection found = Inspection.of(disk.copy(), JournalHarness.IDENTITY, true);
+        Inspection found = Inspection.of(disk.copy(), WalHarness.IDENTITY, true);
         assertThat(found.isRefused()).isEqualTo(!readable);
         assertThat(found.hides()).isEqualTo(!readable);
         assertThat(found.members()).isEqualTo(readable ? InspectionTest.THREE : null);
@@ -332,9 +332,7 @@ final class RepairTest {
     private static void wipeEntry(MemoryDisk disk, String file, long index) throws IOException {
         StorageId origin =
                 new StorageId(
-                        JournalHarness.IDENTITY.clusterId(),
-                        JournalHarness.IDENTITY.incarnation(),
-                        0);
+                        WalHarness.IDENTITY.clusterId(), WalHarness.IDENTITY.incarnation(), 0);
         try {
             Long number = FileLayout.segmentNumber(file);
             WalSegmentScan scan =
@@ -371,7 +369,7 @@ final class RepairTest {
             Inspection found =
                     Inspection.of(
                             disk.afterPowerFailure(MemoryDisk.CrashOutcome.of(_ -> true)),
-                            JournalHarness.IDENTITY,
+                            WalHarness.IDENTITY,
                             true);
             if (found.isRefused()) {
                 refused++;
@@ -387,9 +385,7 @@ final class RepairTest {
     private static long lastIndexIn(MemoryDisk disk, String file) throws IOException {
         StorageId origin =
                 new StorageId(
-                        JournalHarness.IDENTITY.clusterId(),
-                        JournalHarness.IDENTITY.incarnation(),
-                        0);
+                        WalHarness.IDENTITY.clusterId(), WalHarness.IDENTITY.incarnation(), 0);
         try {
             Long number = FileLayout.segmentNumber(file);
             return WalSegmentScan.read(disk, file, number == null ? 0 : number, origin, 1)
@@ -424,7 +420,7 @@ final class RepairTest {
         disk.remove("vote");
         int before = disk.operations;
         try (MemoryDisk looked = disk) {
-            assertThat(Repair.carryOut(looked, JournalHarness.IDENTITY, false).impossible())
+            assertThat(Repair.carryOut(looked, WalHarness.IDENTITY, false).impossible())
                     .startsWith("the vote is lost, and other members may have received it");
         }
         assertThat(disk.operations).isEqualTo(before);
@@ -492,7 +488,7 @@ final class RepairTest {
             }
         }
         try (MemoryDisk copy = disk.copy()) {
-            return Repair.plan(copy, JournalHarness.IDENTITY, true);
+            return Repair.plan(copy, WalHarness.IDENTITY, true);
         }
     }
 }

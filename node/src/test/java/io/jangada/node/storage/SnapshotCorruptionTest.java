@@ -15,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.internal.snapshotfile.SnapshotFiles;
 import io.jangada.node.storage.Snapshots.Outcome;
+import io.jangada.sim.wal.WalHarness;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +35,7 @@ final class SnapshotCorruptionTest {
             for (int at = 0; at < disk.bytes(file).length; at++) {
                 MemoryDisk damaged = disk.copy();
                 damaged.bytes(file)[at] ^= (byte) (1 << at % 8);
-                JournalHarness harness = restart(damaged);
+                WalHarness harness = restart(damaged);
                 Manifest manifest = harness.recovered.snapshot();
                 if (manifest == null) {
                     found++;
@@ -66,7 +67,7 @@ final class SnapshotCorruptionTest {
         SnapshotFiles newer = new SnapshotFiles(7, 1);
         byte[] damaged = disk.bytes(newer.dataFile());
         damaged[1100] ^= 1;
-        JournalHarness harness = restart(disk);
+        WalHarness harness = restart(disk);
         assertThat(newest(harness.journal.snapshots()).index()).isEqualTo(4);
         assertThat(harness.recovered.snapshot()).isEqualTo(newest(harness.journal.snapshots()));
         assertThat(harness.recovered.log().last()).as("the whole log is kept").isEqualTo(9);
@@ -117,7 +118,7 @@ final class SnapshotCorruptionTest {
             SnapshotFiles newer = new SnapshotFiles(7, 1);
             String file = manifest ? newer.manifestFile() : newer.dataFile();
             disk.truncateOnDisk(file, disk.bytes(file).length - 1);
-            JournalHarness harness = restart(disk);
+            WalHarness harness = restart(disk);
             assertThat(harness.recovered.warnings()).anyMatch(line -> line.startsWith(file));
             assertThat(newest(harness.journal.snapshots()).index()).isEqualTo(4);
             disk.close();
@@ -128,7 +129,7 @@ final class SnapshotCorruptionTest {
     @Test
     void soleMemberRefusesIfLogStartsAfterOlderSnapshot() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = begin(disk).append(10, 1, 9, 800).drain();
+        WalHarness harness = begin(disk).append(10, 1, 9, 800).drain();
         write(harness.journal.snapshots(), 4);
         MemoryDisk older = disk.copy();
         harness.compact(18).drain();
@@ -137,7 +138,7 @@ final class SnapshotCorruptionTest {
         assertThat(older.list()).contains(new SnapshotFiles(4, 1).manifestFile());
         disk.truncateOnDisk(file, 3);
         byte[] before = disk.bytes(file).clone();
-        assertThat(Recovery.open(disk, JournalHarness.IDENTITY, true, JournalHarness.TINY))
+        assertThat(Recovery.open(disk, WalHarness.IDENTITY, true, WalHarness.LIMITS))
                 .isInstanceOfSatisfying(
                         Opening.Refused.class,
                         refused -> assertThat(refused.reason()).startsWith(file));
@@ -149,8 +150,8 @@ final class SnapshotCorruptionTest {
     @ValueSource(strings = {"chunk", "short", "manifest", "missing"})
     void memberThatStartedAloneAwaitsSnapshotFromLaterPeers(String what) {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness =
-                JournalHarness.start(disk, true)
+        WalHarness harness =
+                WalHarness.create(disk, true)
                         .drain()
                         .vote(1, 0xa)
                         .drain()
@@ -167,7 +168,7 @@ final class SnapshotCorruptionTest {
             default -> disk.remove(image.manifestFile());
         }
         for (int start = 0; start < 2; start++) {
-            Opening.Recovered found = JournalHarness.recover(disk, true);
+            Opening.Recovered found = WalHarness.recover(disk, true);
             disk.close();
             assertThat(found.isLost()).isTrue();
             assertThat(found.log().last()).isEqualTo(28);
@@ -182,7 +183,7 @@ final class SnapshotCorruptionTest {
         String file = new SnapshotFiles(18, 1).dataFile();
         disk.bytes(file)[3] ^= 1;
         for (int start = 0; start < 2; start++) {
-            Opening.Recovered found = JournalHarness.recover(disk, false);
+            Opening.Recovered found = WalHarness.recover(disk, false);
             disk.close();
             assertThat(found.isLost()).isTrue();
             assertThat(found.snapshot()).isNull();
@@ -202,7 +203,7 @@ final class SnapshotCorruptionTest {
     @Test
     void refusesIfSnapshotIsLostAndLogIsSuspect() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = begin(disk).append(10, 1, 19, 800).drain().compact(18).drain();
+        WalHarness harness = begin(disk).append(10, 1, 19, 800).drain().compact(18).drain();
         harness.append(29, 1, 1, 100).drain();
         MemoryDisk killed = disk.killed();
         killed.bytes(new SnapshotFiles(18, 1).dataFile())[3] ^= 1;
@@ -213,7 +214,7 @@ final class SnapshotCorruptionTest {
                 bytes[last] ^= 1;
             }
         }
-        assertThat(Recovery.open(killed, JournalHarness.IDENTITY, false, JournalHarness.TINY))
+        assertThat(Recovery.open(killed, WalHarness.IDENTITY, false, WalHarness.LIMITS))
                 .isInstanceOfSatisfying(
                         Opening.Refused.class,
                         refused ->

@@ -11,6 +11,8 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Codec;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.sim.wal.WalHarness;
+import io.jangada.sim.wal.WalModel;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
@@ -35,8 +37,8 @@ final class SnapshotsTest {
         return index + ":" + DATA;
     }
 
-    static JournalHarness begin(MemoryDisk disk) {
-        return JournalHarness.start(disk, false).drain().append(1, 1, 9, 100).drain();
+    static WalHarness begin(MemoryDisk disk) {
+        return WalHarness.create(disk, false).drain().append(1, 1, 9, 100).drain();
     }
 
     static Outcome write(Snapshots snapshots, long index) {
@@ -79,8 +81,8 @@ final class SnapshotsTest {
         return Objects.requireNonNull(snapshots.newest());
     }
 
-    static JournalHarness restart(MemoryDisk disk) {
-        return JournalHarness.restart(disk, false, new JournalHarness.Model());
+    static WalHarness restart(MemoryDisk disk) {
+        return WalHarness.reopen(disk, false, new WalModel());
     }
 
     static List<String> files(MemoryDisk disk) {
@@ -101,7 +103,7 @@ final class SnapshotsTest {
             assertThat(read(snapshots, found)).isEqualTo(snapshotData(5));
             assertThat(Manifest.decode(found.encode())).isEqualTo(found);
             disk.close();
-            JournalHarness again = restart(disk);
+            WalHarness again = restart(disk);
             assertThat(again.recovered.snapshot()).isEqualTo(found);
             assertThat(again.recovered.warnings()).isEmpty();
             snapshots = again.journal.snapshots();
@@ -117,7 +119,7 @@ final class SnapshotsTest {
         snapshots.begin(3, 1, MEMBERS);
         assertThat(run(snapshots, snapshots.finish())).isEqualTo(Outcome.DONE);
         disk.close();
-        assertThat(Objects.requireNonNull(JournalHarness.recover(disk, false).snapshot()).bytes())
+        assertThat(Objects.requireNonNull(WalHarness.recover(disk, false).snapshot()).bytes())
                 .isZero();
     }
 
@@ -168,14 +170,14 @@ final class SnapshotsTest {
     @DisplayName("R16: data that reads back differently does not become a snapshot")
     void failsIfReadBackDiffers() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = begin(disk);
+        WalHarness harness = begin(disk);
         Snapshots snapshots = harness.journal.snapshots();
         snapshots.begin(5, 1, MEMBERS);
         snapshots.add(Bytes.utf8(snapshotData(5)));
         snapshots.finish();
         disk.bytes(new SnapshotFiles(5, 1).partialFile())[1100] ^= 1;
         assertThat(run(snapshots, Outcome.MORE)).isEqualTo(Outcome.FAILED);
-        assertThat(harness.model.failed).contains("failed its checksum when it was read back");
+        assertThat(harness.model.failure).contains("failed its checksum when it was read back");
         assertThat(snapshots.newest()).isNull();
         assertThat(restart(disk.killed()).recovered.snapshot()).isNull();
     }
@@ -187,7 +189,7 @@ final class SnapshotsTest {
         boolean done = false;
         for (int cut = 1; !done; cut++) {
             MemoryDisk disk = new MemoryDisk();
-            JournalHarness harness = begin(disk);
+            WalHarness harness = begin(disk);
             write(harness.journal.snapshots(), 4);
             disk.powerFailsAfter = disk.operations + cut;
             try {
@@ -211,7 +213,7 @@ final class SnapshotsTest {
     }
 
     private static void assertRecovers(MemoryDisk disk, boolean acknowledged) {
-        JournalHarness harness = restart(disk);
+        WalHarness harness = restart(disk);
         Manifest found = Objects.requireNonNull(harness.recovered.snapshot());
         assertThat(found.index()).isIn(acknowledged ? List.of(7L) : List.of(4L, 7L));
         assertThat(read(harness.journal.snapshots(), found)).isEqualTo(snapshotData(found.index()));
@@ -242,7 +244,7 @@ final class SnapshotsTest {
             "R16: the older snapshot is kept until the newest is verified, and while it is read")
     void keepsOlderSnapshotUntilNewestIsVerified() {
         MemoryDisk disk = twoSnapshots();
-        JournalHarness harness = restart(disk);
+        WalHarness harness = restart(disk);
         Snapshots snapshots = harness.journal.snapshots();
         Manifest older = Objects.requireNonNull(snapshots.manifest(4, 1));
         run(snapshots, Outcome.MORE);
@@ -270,7 +272,7 @@ final class SnapshotsTest {
         write(from, 20);
         Manifest sent = newest(from);
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = begin(disk);
+        WalHarness harness = begin(disk);
         Snapshots to = harness.journal.snapshots();
         assertThat(to.receive(sent.encode())).isEqualTo(Outcome.DONE);
         assertThat(to.put(2, contents(from, sent, 2))).isEqualTo(Outcome.DONE);
@@ -346,11 +348,11 @@ final class SnapshotsTest {
     void survivesFullDisk() {
         for (String where : List.of("create snapshot.*", "write snapshot.*", "write manifest.*")) {
             MemoryDisk disk = new MemoryDisk();
-            JournalHarness harness = begin(disk);
+            WalHarness harness = begin(disk);
             disk.full = label -> label.matches(where);
             Snapshots snapshots = harness.journal.snapshots();
             assertThat(write(snapshots, 5)).as(where).isEqualTo(Outcome.NO_SPACE);
-            assertThat(harness.model.failed).isNull();
+            assertThat(harness.model.failure).isNull();
             assertThat(files(disk)).as("the partial files are deleted").isEmpty();
             disk.full = label -> false;
             assertThat(write(snapshots, 5)).isEqualTo(Outcome.DONE);
@@ -363,7 +365,7 @@ final class SnapshotsTest {
         int failed = 0;
         for (int nth = 1; ; nth++) {
             MemoryDisk disk = new MemoryDisk();
-            JournalHarness harness = begin(disk);
+            WalHarness harness = begin(disk);
             write(harness.journal.snapshots(), 4);
             int[] left = {nth};
             disk.failing = label -> --left[0] == 0;
@@ -382,21 +384,21 @@ final class SnapshotsTest {
     @Test
     void snapshotBeyondLogReplacesIt() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = begin(disk);
+        WalHarness harness = begin(disk);
         harness.snapshot(20, 3);
         for (int start = 0; start < 3; start++) {
             disk.close();
-            Opening.Recovered found = JournalHarness.recover(disk, false);
+            Opening.Recovered found = WalHarness.recover(disk, false);
             assertThat(found.log().first()).isEqualTo(21);
             assertThat(found.log().isEmpty()).isTrue();
             assertThat(found.prevTerm()).isEqualTo(3);
             assertThat(found.hardState().currentTerm()).isEqualTo(3);
         }
         disk.close();
-        JournalHarness again = restart(disk).drain().append(21, 3, 2, 10).drain();
+        WalHarness again = restart(disk).drain().append(21, 3, 2, 10).drain();
         disk.close();
-        assertThat(again.model.failed).isNull();
-        assertThat(JournalHarness.recover(disk, false).log().last()).isEqualTo(22);
+        assertThat(again.model.failure).isNull();
+        assertThat(WalHarness.recover(disk, false).log().last()).isEqualTo(22);
     }
 
     @Test
@@ -404,11 +406,11 @@ final class SnapshotsTest {
         MemoryDisk disk = new MemoryDisk();
         begin(disk).snapshot(4, 1);
         disk.close();
-        assertThat(JournalHarness.recover(disk, false).log().last()).isEqualTo(9);
+        assertThat(WalHarness.recover(disk, false).log().last()).isEqualTo(9);
         MemoryDisk other = new MemoryDisk();
         begin(other).snapshot(4, 2);
         other.close();
-        assertThat(JournalHarness.recover(other, false).log().isEmpty())
+        assertThat(WalHarness.recover(other, false).log().isEmpty())
                 .as("a log that conflicts with the snapshot")
                 .isTrue();
     }
@@ -416,23 +418,22 @@ final class SnapshotsTest {
     @Test
     void entriesCoveredBySnapshotAreNotSuspect() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness =
-                JournalHarness.start(disk, false).drain().append(1, 1, 2, 10).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain().append(1, 1, 2, 10).drain();
         harness.append(3, 2, 3, 10).drain();
         disk.close();
         disk.bytes("segment-0000000000000001")[16384 + WalRecordHeader.BYTES + 2] ^= 1;
-        JournalHarness suspect = restart(disk);
+        WalHarness suspect = restart(disk);
         assertThat(suspect.recovered.suspectFrom()).isEqualTo(3);
         suspect.snapshot(4, 2);
         for (int start = 0; start < 3; start++) {
             disk.close();
-            assertThat(JournalHarness.recover(disk, false).suspectFrom()).isEqualTo(6);
+            assertThat(WalHarness.recover(disk, false).suspectFrom()).isEqualTo(6);
         }
         disk.close();
-        JournalHarness again = restart(disk).drain().append(5, 2, 1, 40).drain();
+        WalHarness again = restart(disk).drain().append(5, 2, 1, 40).drain();
         disk.close();
-        assertThat(again.model.failed).isNull();
-        assertThat(JournalHarness.recover(disk, false).suspectFrom()).isEqualTo(6);
+        assertThat(again.model.failure).isNull();
+        assertThat(WalHarness.recover(disk, false).suspectFrom()).isEqualTo(6);
     }
 
     @Test

@@ -2,6 +2,9 @@ package io.jangada.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.sim.wal.WalHarness;
+import io.jangada.sim.wal.WalModel;
+import io.jangada.sim.wal.WalModel.ModelEntry;
 import io.jangada.testing.Fuzz;
 
 import org.junit.jupiter.api.Tag;
@@ -37,8 +40,8 @@ final class StorageCorruptionTest {
 
     private static MemoryDisk small(boolean alone, boolean compacted) {
         MemoryDisk disk = compacted ? compactedJournal(alone) : plain(alone);
-        JournalHarness.Model promises = new JournalHarness.Model();
-        JournalHarness.restart(disk.copy(), alone, promises);
+        WalModel promises = new WalModel();
+        WalHarness.reopen(disk.copy(), alone, promises);
         expected = promises;
         return disk;
     }
@@ -46,7 +49,7 @@ final class StorageCorruptionTest {
     /** A journal that was compacted, then reset, then appended to. */
     private static MemoryDisk compactedJournal(boolean alone) {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, alone).drain().vote(1, 0xa).drain();
+        WalHarness harness = WalHarness.create(disk, alone).drain().vote(1, 0xa).drain();
         harness.append(1, 1, 8, 700).drain().compact(6).drain();
         harness.vote(2, 0xb).append(9, 1, 2, 900).drain();
         harness.reset(20, 2).append(21, 2, 1, 60).drain().append(22, 2, 3, 800).drain();
@@ -57,7 +60,7 @@ final class StorageCorruptionTest {
 
     private static MemoryDisk plain(boolean alone) {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, alone);
+        WalHarness harness = WalHarness.create(disk, alone);
         harness.drain()
                 .vote(1, 0xa)
                 .drain()
@@ -77,7 +80,7 @@ final class StorageCorruptionTest {
         return disk;
     }
 
-    private static JournalHarness.Model expected = new JournalHarness.Model();
+    private static WalModel expected = new WalModel();
 
     @ParameterizedTest
     @CsvSource({"true, false", "false, false", "true, true", "false, true"})
@@ -150,7 +153,7 @@ final class StorageCorruptionTest {
             MemoryDisk damaged = disk.copy();
             damaged.remove(file);
             boolean isSnapshot = file.startsWith("snapshot-") || file.startsWith("manifest-");
-            assertThat(Recovery.open(damaged, JournalHarness.IDENTITY, false, JournalHarness.TINY))
+            assertThat(Recovery.open(damaged, WalHarness.IDENTITY, false, WalHarness.LIMITS))
                     .as(file)
                     .matches(opening ->
                             opening instanceof Opening.Recovered found
@@ -182,7 +185,7 @@ final class StorageCorruptionTest {
     }
 
     private static String outcome(MemoryDisk disk, boolean alone) {
-        return switch (Recovery.open(disk, JournalHarness.IDENTITY, alone, JournalHarness.TINY)) {
+        return switch (Recovery.open(disk, WalHarness.IDENTITY, alone, WalHarness.LIMITS)) {
             case Opening.Refused(String reason) -> {
                 assertThat(reason).isNotBlank().doesNotContain("\n");
                 yield "refused";
@@ -193,18 +196,17 @@ final class StorageCorruptionTest {
             }
             case Opening.Recovered recovered -> {
                 disk.close();
-                JournalHarness.Model found = new JournalHarness.Model();
-                JournalHarness.restart(disk, alone, found);
-                List<JournalHarness.ModelEntry> log = found.states.getLast();
+                WalModel found = new WalModel();
+                WalHarness.reopen(disk, alone, found);
+                List<ModelEntry> log = found.states.getLast();
                 if (recovered.warnings().isEmpty()) {
                     assertThat(log).isEqualTo(expected.states.getLast());
-                    assertThat(found.requestedVotes.getLast())
-                            .isEqualTo(expected.requestedVotes.getLast());
+                    assertThat(found.hardStates.getLast()).isEqualTo(expected.hardStates.getLast());
                     yield "unharmed";
                 }
                 for (int i = 0; i < log.size(); i++) {
                     int at = i;
-                    JournalHarness.ModelEntry slot = log.get(i);
+                    ModelEntry slot = log.get(i);
                     assertThat(expected.states)
                             .as("%s at %d after %s", slot, i + 1, recovered.warnings())
                             .anyMatch(state -> at < state.size() && isOf(state.get(at), slot));
@@ -215,8 +217,7 @@ final class StorageCorruptionTest {
     }
 
     /** A suspect entry keeps only its term. */
-    private static boolean isOf(
-            JournalHarness.ModelEntry written, JournalHarness.ModelEntry found) {
+    private static boolean isOf(ModelEntry written, ModelEntry found) {
         return found.text() == null ? written.term() == found.term() : written.equals(found);
     }
 
@@ -226,7 +227,7 @@ final class StorageCorruptionTest {
 
     /** Classifies the result of recovery; only unacknowledged data may be missing. */
     private static String outcome(MemoryDisk disk, boolean alone, String file) {
-        return switch (Recovery.open(disk, JournalHarness.IDENTITY, alone, JournalHarness.TINY)) {
+        return switch (Recovery.open(disk, WalHarness.IDENTITY, alone, WalHarness.LIMITS)) {
             case Opening.Refused(String reason) -> {
                 assertThat(reason)
                         .matches(r -> r.contains(file) || r.contains("a segment is missing"));
@@ -239,15 +240,13 @@ final class StorageCorruptionTest {
             }
             case Opening.Recovered recovered -> {
                 disk.close();
-                JournalHarness.Model found = new JournalHarness.Model();
-                JournalHarness.restart(disk, alone, found);
-                List<JournalHarness.ModelEntry> log = found.states.getLast();
-                List<JournalHarness.ModelEntry> want = expected.states.getLast();
+                WalModel found = new WalModel();
+                WalHarness.reopen(disk, alone, found);
+                List<ModelEntry> log = found.states.getLast();
+                List<ModelEntry> want = expected.states.getLast();
                 boolean whole =
                         log.equals(want)
-                                && found.requestedVotes
-                                        .getLast()
-                                        .equals(expected.requestedVotes.getLast());
+                                && found.hardStates.getLast().equals(expected.hardStates.getLast());
                 String warning = String.join(";", recovered.warnings());
                 if (warning.isEmpty()) {
                     yield whole ? "silent" : "WRONG";

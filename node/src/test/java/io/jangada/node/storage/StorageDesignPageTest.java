@@ -9,6 +9,7 @@ import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordType;
 import io.jangada.raft.Bytes;
+import io.jangada.sim.wal.WalHarness;
 
 import org.junit.jupiter.api.Test;
 
@@ -54,7 +55,7 @@ final class StorageDesignPageTest {
     @Test
     void documentedIdentityFormatsMatchEncoding() throws IOException {
         IdentityFile.Content plain =
-                new IdentityFile.Content(JournalHarness.IDENTITY, 0, 0, null, null);
+                new IdentityFile.Content(WalHarness.IDENTITY, 0, 0, null, null);
 
         assertThat(table("| identity format | used |", 2))
                 .hasSize(MetadataBlock.Kind.IDENTITY.newestVersion)

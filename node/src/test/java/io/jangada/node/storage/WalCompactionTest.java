@@ -7,6 +7,10 @@ import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.wal.WalEntryIndex;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.node.internal.wal.WalRecordType;
+import io.jangada.sim.wal.WalHarness;
+import io.jangada.sim.wal.WalModel;
+import io.jangada.sim.wal.WalModel.ModelEntry;
+import io.jangada.sim.wal.WalRecoveryChecker;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -18,13 +22,13 @@ import java.util.Random;
 
 /** Tests compaction and reset of the write-ahead log. Two entries of 900 bytes fill a segment. */
 final class WalCompactionTest {
-    private static JournalHarness begin(MemoryDisk disk) {
-        return JournalHarness.start(disk, false).drain();
+    private static WalHarness begin(MemoryDisk disk) {
+        return WalHarness.create(disk, false).drain();
     }
 
     /** Entries 1 to 8, two per segment after the first. */
-    private static JournalHarness withEightEntries(MemoryDisk disk) {
-        JournalHarness harness = begin(disk);
+    private static WalHarness withEightEntries(MemoryDisk disk) {
+        WalHarness harness = begin(disk);
         for (int index = 1; index <= 8; index++) {
             harness.append(index, 1, 1, 900).drain();
         }
@@ -39,7 +43,7 @@ final class WalCompactionTest {
     }
 
     private static String refusalReason(MemoryDisk disk) {
-        return switch (Recovery.open(disk, JournalHarness.IDENTITY, false, JournalHarness.TINY)) {
+        return switch (Recovery.open(disk, WalHarness.IDENTITY, false, WalHarness.LIMITS)) {
             case Opening.Refused(String reason) -> reason;
             case Opening.Recovered found -> "not refused: " + found.log();
         };
@@ -52,14 +56,14 @@ final class WalCompactionTest {
     @Test
     void deletesWholeSegmentsAndKeepsRestOfLog() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = withEightEntries(disk);
+        WalHarness harness = withEightEntries(disk);
         List<String> before = segments(disk);
         long bytes = harness.journal.bytes();
         harness.compact(5).drain();
         assertThat(segments(disk)).hasSizeLessThan(before.size());
         assertThat(harness.journal.bytes()).isLessThan(bytes - 2 * 900);
         disk.close();
-        JournalHarness again = JournalHarness.restart(disk, false, new JournalHarness.Model());
+        WalHarness again = WalHarness.reopen(disk, false, new WalModel());
         Opening.Recovered found = again.recovered;
         assertThat(found.warnings()).isEmpty();
         assertThat(found.log().first()).isBetween(2L, 6L);
@@ -69,7 +73,7 @@ final class WalCompactionTest {
         assertThat(again.model.states.getLast().subList(forgotten, 8))
                 .isEqualTo(harness.model.states.getLast().subList(forgotten, 8));
         again.drain().append(9, 2, 1, 10).drain().compact(9).drain();
-        assertThat(again.model.failed).isNull();
+        assertThat(again.model.failure).isNull();
     }
 
     @Test
@@ -79,7 +83,7 @@ final class WalCompactionTest {
             MemoryDisk disk = new MemoryDisk();
             withEightEntries(disk).compact(upTo).drain();
             disk.close();
-            Opening.Recovered found = JournalHarness.recover(disk, false);
+            Opening.Recovered found = WalHarness.recover(disk, false);
             assertThat(found.log().first()).as("up to %d", upTo).isLessThanOrEqualTo(upTo + 1);
             assertThat(found.log().last()).isEqualTo(8);
         }
@@ -91,7 +95,7 @@ final class WalCompactionTest {
                     + " directory")
     void fsyncsIdentityBeforeDeletingSegments() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = withEightEntries(disk);
+        WalHarness harness = withEightEntries(disk);
         List<String> before = segments(disk);
         harness.compact(8);
         disk.labels.clear();
@@ -114,7 +118,7 @@ final class WalCompactionTest {
     @Test
     void recoveryDeletesSegmentsLeftByCrash() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = withEightEntries(disk);
+        WalHarness harness = withEightEntries(disk);
         harness.compact(8);
         assertThat(harness.journal.turn(Lane.PREPARE)).isTrue();
         List<String> kept = segments(disk);
@@ -122,7 +126,7 @@ final class WalCompactionTest {
         harness.drain();
         kept.removeAll(segments(disk));
         assertThat(kept).hasSizeGreaterThan(1);
-        Opening.Recovered found = JournalHarness.recover(killed, false);
+        Opening.Recovered found = WalHarness.recover(killed, false);
         assertThat(found.warnings()).isEmpty();
         assertThat(found.log().first()).isGreaterThan(2);
         assertThat(killed.list()).doesNotContainAnyElementsOf(kept);
@@ -131,7 +135,7 @@ final class WalCompactionTest {
     @Test
     void deletesAtMostOneFilePerStep() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = withEightEntries(disk);
+        WalHarness harness = withEightEntries(disk);
         harness.compact(8);
         disk.labels.clear();
         while (harness.journal.turn(Lane.PREPARE)) {
@@ -146,17 +150,17 @@ final class WalCompactionTest {
     @DisplayName("R13: a segment is kept if a later truncation reaches back into it")
     void laterTruncationKeepsEarlierSegments() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = begin(disk);
+        WalHarness harness = begin(disk);
         harness.append(1, 1, 4, 900).drain().append(5, 1, 1, 900).drain();
         harness.append(3, 2, 1, 10).drain();
         harness.compact(3).drain();
         disk.close();
-        JournalHarness again = JournalHarness.restart(disk, false, new JournalHarness.Model());
+        WalHarness again = WalHarness.reopen(disk, false, new WalModel());
         assertThat(again.recovered.log().last()).isEqualTo(3);
         assertThat(again.recovered.log().term(3)).isEqualTo(2);
         again.drain().append(4, 2, 6, 900).drain().compact(9).drain();
         disk.close();
-        assertThat(JournalHarness.recover(disk, false).log().first())
+        assertThat(WalHarness.recover(disk, false).log().first())
                 .as("later boundaries allow compaction")
                 .isPositive();
     }
@@ -165,8 +169,7 @@ final class WalCompactionTest {
     @DisplayName("R13: compaction takes a queued truncation into account")
     void waitsForQueuedTruncation() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness =
-                begin(disk).append(1, 1, 4, 900).drain().append(5, 1, 1, 900).drain();
+        WalHarness harness = begin(disk).append(1, 1, 4, 900).drain().append(5, 1, 1, 900).drain();
         harness.append(6, 1, 1, 900).drain().append(3, 2, 6, 10).compact(7);
         List<String> before = segments(disk);
         while (harness.journal.turn(Lane.PREPARE)) {
@@ -174,22 +177,21 @@ final class WalCompactionTest {
         }
         harness.drain();
         disk.close();
-        assertThat(JournalHarness.recover(disk, false).log().last()).isEqualTo(8);
+        assertThat(WalHarness.recover(disk, false).log().last()).isEqualTo(8);
     }
 
     @Test
     @DisplayName("R5: a segment is kept if a later record replaces a suspect entry in it")
     void replacedSuspectEntryKeepsEarlierSegments() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness =
-                begin(disk).append(1, 1, 1, 900).drain().append(2, 1, 1, 900).drain();
+        WalHarness harness = begin(disk).append(1, 1, 1, 900).drain().append(2, 1, 1, 900).drain();
         harness.append(3, 1, 1, 900).drain().append(4, 1, 3, 900).drain();
         disk.close();
         disk.bytes(segments(disk).get(1))[12288 + WalRecordHeader.BYTES + 2] ^= 1;
-        JournalHarness again = JournalHarness.restart(disk, false, harness.model).drain();
+        WalHarness again = WalHarness.reopen(disk, false, harness.model).drain();
         assertThat(again.recovered.suspectFrom()).isEqualTo(4);
         for (int index = 4; index <= 6; index++) {
-            List<JournalHarness.ModelEntry> state = new ArrayList<>(again.model.states.getLast());
+            List<ModelEntry> state = new ArrayList<>(again.model.states.getLast());
             again.append(index, 1, 1, 900).drain();
             // The entry was replaced in place, so the later ones are still there.
             again.model.states.getLast().addAll(state.subList(index, 6));
@@ -201,14 +203,14 @@ final class WalCompactionTest {
                 .as("all segments from the one that recovery wrote")
                 .containsAll(before.subList(1, before.size()));
         disk.close();
-        assertThat(JournalHarness.recover(disk, false).log().last()).isEqualTo(6);
+        assertThat(WalHarness.recover(disk, false).log().last()).isEqualTo(6);
     }
 
     @Test
     @DisplayName("R7: a rolled-back vote is detected even after its MARK record was compacted")
     void refusesVoteOlderThanCompactedMark() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = begin(disk);
+        WalHarness harness = begin(disk);
         byte[] old = disk.bytes("vote").clone();
         harness.vote(4, 9).drain();
         for (int index = 1; index <= 8; index++) {
@@ -226,13 +228,13 @@ final class WalCompactionTest {
             "R22: an identity from before a compaction is refused, and a lost segment is noticed")
     void refusesIdentityFromBeforeCompaction() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = withEightEntries(disk);
+        WalHarness harness = withEightEntries(disk);
         byte[] old = disk.bytes("identity").clone();
         harness.compact(3).drain();
         disk.close();
         MemoryDisk missing = disk.copy();
         missing.remove(segments(disk).getFirst());
-        Opening.Recovered found = JournalHarness.recover(missing, false);
+        Opening.Recovered found = WalHarness.recover(missing, false);
         assertThat(found.log().last()).isEqualTo(8);
         assertThat(found.suspectFrom()).isEqualTo(4);
         System.arraycopy(old, 0, disk.bytes("identity"), 0, old.length);
@@ -243,24 +245,24 @@ final class WalCompactionTest {
     @Test
     void fetchOfCompactedEntriesIsEmpty() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = withEightEntries(disk);
+        WalHarness harness = withEightEntries(disk);
         harness.compact(8).drain();
         int[] fetchedCount = {-1};
         harness.journal.fetch(1, 4, 9000, (_, payloads) -> fetchedCount[0] = payloads.size());
         harness.drain();
         assertThat(fetchedCount[0]).isZero();
-        assertThat(harness.model.failed).isNull();
+        assertThat(harness.model.failure).isNull();
     }
 
     @Test
     void fetchOvertakenByCompactionIsEmpty() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = withEightEntries(disk).drain();
+        WalHarness harness = withEightEntries(disk).drain();
         int[] fetchedCount = {-1};
         harness.journal.fetch(1, 2, 9000, (_, payloads) -> fetchedCount[0] = payloads.size());
         disk.beforeRead = () -> harness.compact(8).drain();
         harness.drain();
-        assertThat(harness.model.failed).isNull();
+        assertThat(harness.model.failure).isNull();
         assertThat(fetchedCount[0]).isZero();
     }
 
@@ -291,7 +293,7 @@ final class WalCompactionTest {
     @Test
     void resetEmptiesLogAndContinuesAfterIndex() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = withEightEntries(disk).vote(3, 9).drain();
+        WalHarness harness = withEightEntries(disk).vote(3, 9).drain();
         harness.append(9, 2, 1, 10).reset(20, 3).append(21, 3, 2, 700).drain();
         assertThat(harness.journal.cached(9, 9)).isNull();
         int[] fetchedCount = {-1};
@@ -301,7 +303,7 @@ final class WalCompactionTest {
         assertThat(harness.journal.cached(21, 22)).hasSize(2);
         for (int start = 0; start < 3; start++) {
             disk.close();
-            Opening.Recovered found = JournalHarness.recover(disk, false);
+            Opening.Recovered found = WalHarness.recover(disk, false);
             assertThat(found.log().first()).isEqualTo(21);
             assertThat(found.prevTerm()).isEqualTo(3);
             assertThat(found.log().last()).isEqualTo(22);
@@ -312,14 +314,14 @@ final class WalCompactionTest {
     @Test
     void segmentsBeforeResetCanBeCompacted() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = withEightEntries(disk).reset(3, 2).append(4, 2, 1, 10).drain();
+        WalHarness harness = withEightEntries(disk).reset(3, 2).append(4, 2, 1, 10).drain();
         harness.append(4, 3, 1, 10).drain();
         int before = segments(disk).size();
         harness.compact(3).drain();
         assertThat(segments(disk)).hasSizeLessThan(before - 1);
         harness.append(5, 3, 4, 900).drain().append(5, 4, 4, 900).drain();
         disk.close();
-        Opening.Recovered found = JournalHarness.recover(disk, false);
+        Opening.Recovered found = WalHarness.recover(disk, false);
         assertThat(found.log().first()).isEqualTo(4);
         assertThat(found.log().last()).isEqualTo(8);
     }
@@ -329,7 +331,7 @@ final class WalCompactionTest {
         MemoryDisk disk = new MemoryDisk();
         begin(disk).reset(7, 5).drain();
         disk.close();
-        Opening.Recovered found = JournalHarness.recover(disk, false);
+        Opening.Recovered found = WalHarness.recover(disk, false);
         assertThat(found.hardState().currentTerm()).isEqualTo(5);
         assertThat(found.log().isEmpty()).isTrue();
         assertThat(found.log().first()).isEqualTo(8);
@@ -338,15 +340,14 @@ final class WalCompactionTest {
     @Test
     void resetClearsSuspectEntries() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness =
-                begin(disk).append(1, 1, 2, 10).drain().append(3, 2, 2, 10).drain();
+        WalHarness harness = begin(disk).append(1, 1, 2, 10).drain().append(3, 2, 2, 10).drain();
         disk.close();
         disk.bytes("segment-0000000000000001")[16384 + WalRecordHeader.BYTES + 2] ^= 1;
-        JournalHarness again = JournalHarness.restart(disk, false, harness.model);
+        WalHarness again = WalHarness.reopen(disk, false, harness.model);
         assertThat(again.recovered.suspectFrom()).isEqualTo(3);
         again.reset(3, 2).append(4, 2, 1, 10).drain();
         disk.close();
-        assertThat(JournalHarness.recover(disk, false).suspectFrom()).isEqualTo(5);
+        assertThat(WalHarness.recover(disk, false).suspectFrom()).isEqualTo(5);
     }
 
     @Test
@@ -354,7 +355,7 @@ final class WalCompactionTest {
             "The identity file moves to format 2 before the first RESET or compaction, not earlier")
     void upgradesIdentityFormatBeforeReset() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = withEightEntries(disk);
+        WalHarness harness = withEightEntries(disk);
         assertThat(identityVersion(disk)).isEqualTo(1);
         disk.labels.clear();
         harness.reset(9, 2).drain();
@@ -370,7 +371,7 @@ final class WalCompactionTest {
 
     @Test
     void rejectsChangesToCompactedEntries() {
-        JournalHarness harness = withEightEntries(new MemoryDisk()).compact(6);
+        WalHarness harness = withEightEntries(new MemoryDisk()).compact(6);
         assertThatThrownBy(() -> harness.append(6, 2, 1, 10))
                 .hasMessageContaining("compacted up to 6");
         assertThatThrownBy(() -> harness.journal.compact(9))
@@ -385,16 +386,16 @@ final class WalCompactionTest {
         int failed = 0;
         for (int nth = 1; ; nth++) {
             MemoryDisk disk = new MemoryDisk();
-            JournalHarness harness = withEightEntries(disk);
+            WalHarness harness = withEightEntries(disk);
             int[] left = {nth};
             disk.failing = _ -> --left[0] == 0;
             harness.compact(6).drain();
-            if (harness.model.failed == null) {
+            if (harness.model.failure == null) {
                 break;
             }
             failed++;
             disk.failing = _ -> false;
-            assertThat(DurabilityChecker.findViolation(disk.killed(), false, harness.model))
+            assertThat(WalRecoveryChecker.check(disk.killed(), false, harness.model).violation())
                     .isNull();
         }
         assertThat(failed).isGreaterThan(5);
@@ -405,7 +406,7 @@ final class WalCompactionTest {
         for (int seed = 0; seed < 60; seed++) {
             Random random = new Random(seed);
             MemoryDisk disk = new MemoryDisk();
-            JournalHarness harness = begin(disk);
+            WalHarness harness = begin(disk);
             long term = 1;
             for (int step = 0; step < 60; step++) {
                 int size = harness.model.states.getLast().size();
@@ -425,33 +426,31 @@ final class WalCompactionTest {
                     case 4 -> {
                         harness.drain();
                         assertThat(
-                                        DurabilityChecker.findViolation(
-                                                disk.copy(), false, harness.model))
+                                        WalRecoveryChecker.check(disk.copy(), false, harness.model)
+                                                .violation())
                                 .as("seed %d", seed)
                                 .isNull();
-                        JournalHarness.Model former = harness.model;
+                        WalModel former = harness.model;
                         disk = disk.killed();
-                        harness = JournalHarness.restart(disk, false, new JournalHarness.Model());
+                        harness = WalHarness.reopen(disk, false, new WalModel());
                         assertThat(harness.model.states.getLast())
                                 .hasSameSizeAs(former.states.getLast());
                     }
                     default -> {}
                 }
             }
-            assertThat(harness.drain().model.failed).isNull();
+            assertThat(harness.drain().model.failure).isNull();
         }
     }
 
-    private static long compactedCount(JournalHarness harness) {
-        return harness.model.states.getLast().stream()
-                .filter(JournalHarness.ModelEntry::isCompacted)
-                .count();
+    private static long compactedCount(WalHarness harness) {
+        return harness.model.states.getLast().stream().filter(ModelEntry::isCompacted).count();
     }
 
     /** Compacts all entries away while the first batch of a new segment is being written. */
     private static MemoryDisk compactedUpToBlankSegment() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = begin(disk);
+        WalHarness harness = begin(disk);
         harness.append(1, 1, 1, 900).drain().append(2, 1, 1, 900).drain();
         disk.stuck = true;
         harness.append(3, 1, 1, 900);
@@ -465,7 +464,7 @@ final class WalCompactionTest {
     void recoversLogThatWasCompactedUpToBlankSegment() {
         MemoryDisk disk = compactedUpToBlankSegment();
 
-        Opening.Recovered found = JournalHarness.recover(disk, false);
+        Opening.Recovered found = WalHarness.recover(disk, false);
 
         assertThat(found.warnings()).isEmpty();
         assertThat(found.log().first()).isEqualTo(3);
@@ -478,18 +477,15 @@ final class WalCompactionTest {
     void keepsAppendsAfterInterruptedRecoveriesOfLogWithoutRecords() {
         MemoryDisk start = compactedUpToBlankSegment();
         MemoryDisk counted = start.copy();
-        JournalHarness.recover(counted, false);
+        WalHarness.recover(counted, false);
         int withoutSegments = 0;
         for (int first = 1; first <= counted.operations; first++) {
             for (int second = 1; second <= counted.operations; second++) {
                 MemoryDisk disk = interruptRecovery(interruptRecovery(start.copy(), first), second);
                 withoutSegments += segments(disk).isEmpty() ? 1 : 0;
-                JournalHarness.restart(disk, false, new JournalHarness.Model())
-                        .drain()
-                        .append(3, 1, 1, 10)
-                        .drain();
+                WalHarness.reopen(disk, false, new WalModel()).drain().append(3, 1, 1, 10).drain();
                 disk.close();
-                assertThat(JournalHarness.recover(disk, false).log().last()).isEqualTo(3);
+                assertThat(WalHarness.recover(disk, false).log().last()).isEqualTo(3);
             }
         }
         assertThat(withoutSegments).isPositive();
@@ -498,7 +494,7 @@ final class WalCompactionTest {
     private static MemoryDisk interruptRecovery(MemoryDisk disk, int operations) {
         disk.powerFailsAfter = disk.operations + operations;
         try {
-            JournalHarness.recover(disk, false);
+            WalHarness.recover(disk, false);
         } catch (MemoryDisk.PowerFailure expected) {
             // The caller continues with what has reached the disk.
         }

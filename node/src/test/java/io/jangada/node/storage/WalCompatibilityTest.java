@@ -7,6 +7,9 @@ import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.wal.WalRecordHeader;
 import io.jangada.raft.HardState;
 import io.jangada.raft.ServerId;
+import io.jangada.sim.wal.WalHarness;
+import io.jangada.sim.wal.WalModel;
+import io.jangada.sim.wal.WalModel.ModelEntry;
 
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,19 +48,17 @@ final class WalCompatibilityTest {
     void readsAndAppendsToLogOfOlderVersion(String version, String name) throws IOException {
         unpack("/journal-" + version + ".zip");
         List<String> expected = Files.readAllLines(directory.resolve(name + ".txt"));
-        List<JournalHarness.ModelEntry> slots = new ArrayList<>();
+        List<ModelEntry> slots = new ArrayList<>();
         for (String line : expected.subList(1, expected.size())) {
             String[] words = line.split(" ", 2);
             boolean lost = words[1].equals("lost");
-            slots.add(
-                    new JournalHarness.ModelEntry(
-                            Long.parseLong(words[0]), lost ? null : words[1]));
+            slots.add(new ModelEntry(Long.parseLong(words[0]), lost ? null : words[1]));
         }
         assertThat(slots).hasSizeGreaterThan(30);
 
         Disk disk = FileDisk.open(directory.resolve(name));
-        JournalHarness.Model promises = new JournalHarness.Model();
-        JournalHarness harness = JournalHarness.restart(disk, false, promises).drain();
+        WalModel promises = new WalModel();
+        WalHarness harness = WalHarness.reopen(disk, false, promises).drain();
         assertThat("suspect from " + harness.recovered.suspectFrom())
                 .isEqualTo(expected.getFirst());
         assertThat(harness.recovered.hardState()).isEqualTo(new HardState(5, new ServerId(0xb)));
@@ -65,11 +66,10 @@ final class WalCompatibilityTest {
 
         harness.append(slots.size() + 1, 6, 3, 200).drain().vote(6, 0xc).drain();
         harness.journal.close();
-        List<JournalHarness.ModelEntry> longer = promises.states.getLast();
-        JournalHarness.Model after = new JournalHarness.Model();
-        JournalHarness again =
-                JournalHarness.restart(FileDisk.open(directory.resolve(name)), false, after)
-                        .drain();
+        List<ModelEntry> longer = promises.states.getLast();
+        WalModel after = new WalModel();
+        WalHarness again =
+                WalHarness.reopen(FileDisk.open(directory.resolve(name)), false, after).drain();
         assertThat(after.states.getLast()).isEqualTo(longer);
         assertThat(again.recovered.hardState()).isEqualTo(new HardState(6, new ServerId(0xc)));
         again.journal.close();
@@ -86,7 +86,7 @@ final class WalCompatibilityTest {
 
         assertRefused(orderly, "identity", 60, MetadataBlock.BYTES + 60);
         assertRefused(orderly, "vote", 60, MetadataBlock.BYTES + 60);
-        JournalHarness.recover(FileDisk.open(orderly), false).journal().close();
+        WalHarness.recover(FileDisk.open(orderly), false).journal().close();
     }
 
     @ParameterizedTest
@@ -102,7 +102,7 @@ final class WalCompatibilityTest {
             Files.write(orderly.resolve(segment), bytes);
         }
 
-        Opening.Recovered found = JournalHarness.recover(FileDisk.open(orderly), false);
+        Opening.Recovered found = WalHarness.recover(FileDisk.open(orderly), false);
         found.journal().close();
 
         for (String segment : segments) {
@@ -124,9 +124,9 @@ final class WalCompatibilityTest {
         assertThat(
                         Recovery.open(
                                 FileDisk.open(folder),
-                                JournalHarness.IDENTITY,
+                                WalHarness.IDENTITY,
                                 false,
-                                JournalHarness.TINY))
+                                WalHarness.LIMITS))
                 .as(name)
                 .isInstanceOfSatisfying(
                         Opening.Refused.class,

@@ -6,6 +6,8 @@ import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
+import io.jangada.sim.wal.WalHarness;
+import io.jangada.sim.wal.WalModel;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -44,12 +46,12 @@ class WalConfigurationEntriesTest {
     private final MemoryDisk disk = new MemoryDisk();
 
     private Map<Long, Members> recoveredConfigurations() {
-        return JournalHarness.recover(disk, false).log().configurations();
+        return WalHarness.recover(disk, false).log().configurations();
     }
 
     @Test
     void recoversEveryConfigurationEntry() {
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         harness.append(1, 1, 1, 10).configure(2, 1, ONE).append(3, 1, 2, 10).configure(5, 2, THREE);
         harness.drain();
         disk.close();
@@ -62,9 +64,9 @@ class WalConfigurationEntriesTest {
 
     @Test
     void fetchesConfigurationPayload() {
-        JournalHarness.start(disk, false).drain().configure(1, 1, THREE).drain();
+        WalHarness.create(disk, false).drain().configure(1, 1, THREE).drain();
         disk.close();
-        JournalHarness harness = JournalHarness.restart(disk, false, new JournalHarness.Model());
+        WalHarness harness = WalHarness.reopen(disk, false, new WalModel());
         List<Payload> found = new ArrayList<>();
         harness.journal.fetch(1, 1, Long.MAX_VALUE, (_, payloads) -> found.addAll(payloads));
         harness.drain();
@@ -73,7 +75,7 @@ class WalConfigurationEntriesTest {
 
     @Test
     void truncationRemovesConfiguration() {
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         harness.configure(1, 1, ONE).configure(2, 1, THREE).drain().append(2, 2, 1, 10).drain();
         disk.close();
         assertThat(recoveredConfigurations()).isEqualTo(Map.of(1L, ONE));
@@ -81,7 +83,7 @@ class WalConfigurationEntriesTest {
 
     @Test
     void resetRemovesEarlierConfigurations() {
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         harness.configure(1, 1, THREE).drain().reset(7, 2).drain().configure(8, 2, ONE).drain();
         disk.close();
         assertThat(recoveredConfigurations()).isEqualTo(Map.of(8L, ONE));
@@ -91,7 +93,7 @@ class WalConfigurationEntriesTest {
     private Opening.Recovered recoverWithCorruptLastRecord(boolean startedAlone) {
         disk.close();
         disk.bytes(SEGMENT)[LAST + 515] ^= 1;
-        return JournalHarness.recover(disk, startedAlone);
+        return WalHarness.recover(disk, startedAlone);
     }
 
     /**
@@ -99,7 +101,7 @@ class WalConfigurationEntriesTest {
      * was truncated.
      */
     private long suspectFrom(Members members, boolean startedAlone) {
-        JournalHarness harness = JournalHarness.start(disk, startedAlone).drain();
+        WalHarness harness = WalHarness.create(disk, startedAlone).drain();
         harness.configure(1, 1, members).drain().append(2, 1, 1, 600).drain();
         Opening.Recovered found = recoverWithCorruptLastRecord(startedAlone);
         assertThat(found.log().last()).isBetween(1L, 2L);
@@ -127,7 +129,7 @@ class WalConfigurationEntriesTest {
     @Test
     @DisplayName("R3: a corrupt configuration is kept, as it may have promoted the learner")
     void soleVoterWithLearnerKeepsCorruptConfiguration() {
-        JournalHarness harness = JournalHarness.start(disk, true).drain();
+        WalHarness harness = WalHarness.create(disk, true).drain();
         harness.configure(1, 1, LEARNING).drain().configure(2, 1, THREE).drain();
         Opening.Recovered found = recoverWithCorruptLastRecord(true);
         assertThat(found.log().last()).isEqualTo(2);

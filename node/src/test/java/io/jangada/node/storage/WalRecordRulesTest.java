@@ -14,6 +14,8 @@ import io.jangada.node.internal.wal.WalRecordType;
 import io.jangada.node.internal.wal.WalSegment;
 import io.jangada.node.internal.wal.WalSegmentBoundaries;
 import io.jangada.raft.Bytes;
+import io.jangada.sim.wal.WalHarness;
+import io.jangada.sim.wal.WalModel;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -32,7 +34,7 @@ final class WalRecordRulesTest {
     /** A MARK record, then two batches of one entry each, which fill the segment. */
     private static MemoryDisk twoBatches(boolean alone) {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, alone).drain();
+        WalHarness harness = WalHarness.create(disk, alone).drain();
         harness.append(1, 1, 1, 100).drain().append(2, 2, 1, 600).drain();
         disk.close();
         return disk;
@@ -47,7 +49,7 @@ final class WalRecordRulesTest {
     }
 
     private static String refusalReason(MemoryDisk disk, boolean alone) {
-        return switch (Recovery.open(disk, JournalHarness.IDENTITY, alone, JournalHarness.TINY)) {
+        return switch (Recovery.open(disk, WalHarness.IDENTITY, alone, WalHarness.LIMITS)) {
             case Opening.Refused(String reason) -> reason;
             case Opening.Recovered found -> "not refused: " + found;
         };
@@ -80,7 +82,7 @@ final class WalRecordRulesTest {
     void refusesRecordOfAnotherHistory() {
         MemoryDisk disk = twoBatches(false);
         MemoryDisk other = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(other, false).drain();
+        WalHarness harness = WalHarness.create(other, false).drain();
         harness.append(1, 1, 1, 101).drain().append(2, 2, 1, 600).drain();
         System.arraycopy(
                 other.bytes(SEGMENT), batch(2), disk.bytes(SEGMENT), batch(2), FileLayout.BLOCK);
@@ -95,7 +97,7 @@ final class WalRecordRulesTest {
         byte[] garbage = new byte[FileLayout.BLOCK];
         java.util.Arrays.fill(garbage, (byte) 0x5a);
         bytes(disk).put(batch(2), garbage);
-        Opening.Recovered found = JournalHarness.recover(disk, false);
+        Opening.Recovered found = WalHarness.recover(disk, false);
         assertThat(found.suspectFrom()).isEqualTo(2);
         assertThat(found.log().last()).isEqualTo(2);
         assertThat(found.log().term(2)).isEqualTo(2);
@@ -127,7 +129,7 @@ final class WalRecordRulesTest {
             }
         }
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         disk.accesses.clear();
         harness.append(1, 1, 3, 10).drain();
         assertThat(disk.accesses)
@@ -142,7 +144,7 @@ final class WalRecordRulesTest {
             MemoryDisk disk = twoBatches(alone);
             tearLastRecord(disk);
             bytes(disk).put(lastIdentifier(disk), new byte[WalRecordIdentifier.BYTES]);
-            Opening.Recovered found = JournalHarness.recover(disk, alone);
+            Opening.Recovered found = WalHarness.recover(disk, alone);
             assertThat(found.log().last()).isEqualTo(1);
             assertThat(found.suspectFrom()).isEqualTo(2);
             assertThat(found.warnings()).anyMatch(line -> line.contains("torn tail"));
@@ -154,7 +156,7 @@ final class WalRecordRulesTest {
     void keepsCorruptLastBatchInCluster() {
         MemoryDisk disk = twoBatches(false);
         corruptLastRecord(disk);
-        Opening.Recovered found = JournalHarness.recover(disk, false);
+        Opening.Recovered found = WalHarness.recover(disk, false);
         assertThat(found.log().last()).isEqualTo(2);
         assertThat(found.suspectFrom()).isEqualTo(2);
     }
@@ -166,7 +168,7 @@ final class WalRecordRulesTest {
         bytes(disk).put(batch(1), new byte[FileLayout.BLOCK]);
         assertThat(refusalReason(disk.copy(), true))
                 .startsWith(SEGMENT + " at offset 12288: record 2");
-        Opening.Recovered withPeers = JournalHarness.recover(disk, false);
+        Opening.Recovered withPeers = WalHarness.recover(disk, false);
         assertThat(withPeers.log().last()).isEqualTo(2);
         assertThat(withPeers.suspectFrom()).isEqualTo(1);
     }
@@ -196,7 +198,7 @@ final class WalRecordRulesTest {
             for (int sector = 0; sector < 2; sector++) {
                 MemoryDisk disk = twoBatches(alone);
                 bytes(disk).put(batch(2) + 512 * sector, new byte[512]);
-                Opening.Recovered found = JournalHarness.recover(disk, alone);
+                Opening.Recovered found = WalHarness.recover(disk, alone);
                 assertThat(found.log().last()).isEqualTo(1);
                 assertThat(found.suspectFrom()).isEqualTo(2);
                 assertThat(found.warnings())
@@ -211,9 +213,9 @@ final class WalRecordRulesTest {
     void sideFileFitsOnFullDisk() throws java.io.IOException {
         MemoryDisk disk = twoBatches(false);
         bytes(disk).put(batch(2), new byte[512]);
-        disk.create("spare.tmp", JournalHarness.TINY.segmentBytes());
+        disk.create("spare.tmp", WalHarness.LIMITS.segmentBytes());
         disk.capacity = disk.list().stream().mapToLong(file -> disk.bytes(file).length).sum();
-        assertThat(JournalHarness.recover(disk, false).log().last()).isEqualTo(1);
+        assertThat(WalHarness.recover(disk, false).log().last()).isEqualTo(1);
         assertThat(disk.list()).contains("aside-0000000000000001-00004000");
     }
 
@@ -236,7 +238,7 @@ final class WalRecordRulesTest {
     /** Like {@link #twoBatches}, but idle long enough for a MARK record to prove the last batch. */
     private static MemoryDisk twoProvenBatches(boolean alone) {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, alone).drain();
+        WalHarness harness = WalHarness.create(disk, alone).drain();
         harness.append(1, 1, 1, 100).drain().append(2, 2, 1, 600).drain();
         harness.now += WalAppender.PROOF_DELAY_NANOS - 1;
         disk.accesses.clear();
@@ -259,8 +261,7 @@ final class WalRecordRulesTest {
     @DisplayName("R4: a clean shutdown proves the fsync of the last batch")
     void closingProvesLastBatch() throws java.io.IOException {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness =
-                JournalHarness.start(disk, false).drain().append(1, 1, 1, 600).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain().append(1, 1, 1, 600).drain();
         harness.journal.close();
         bytes(disk).put(batch(1) + 512, new byte[512]);
         assertThat(refusalReason(disk, false))
@@ -273,8 +274,7 @@ final class WalRecordRulesTest {
         MemoryDisk disk = new MemoryDisk();
         disk.close();
         for (int start = 1; start <= 12; start++) {
-            JournalHarness harness =
-                    JournalHarness.restart(disk, true, new JournalHarness.Model()).drain();
+            WalHarness harness = WalHarness.reopen(disk, true, new WalModel()).drain();
             harness.append(1, start, 1, 600).drain();
             disk.close();
             String last =
@@ -285,7 +285,7 @@ final class WalRecordRulesTest {
                             .orElseThrow();
             ByteBuffer.wrap(disk.bytes(last)).put(batch(1) + 512, new byte[512]);
         }
-        JournalHarness.recover(disk, true);
+        WalHarness.recover(disk, true);
         assertThat(disk.list()).filteredOn(file -> file.startsWith("aside-")).hasSize(8);
     }
 
@@ -310,7 +310,7 @@ final class WalRecordRulesTest {
         MemoryDisk disk = twoBatches(false);
         corruptLastRecord(disk);
         for (int start = 0; start < 3; start++) {
-            Opening.Recovered found = JournalHarness.recover(disk, false);
+            Opening.Recovered found = WalHarness.recover(disk, false);
             assertThat(found.log().last()).isEqualTo(2);
             assertThat(found.log().term(2)).isEqualTo(2);
             assertThat(found.suspectFrom()).isEqualTo(2);
@@ -322,7 +322,7 @@ final class WalRecordRulesTest {
     @DisplayName("R12: writes are aligned and never touch a sector or block that was fsynced")
     void neverOverwritesFsyncedData() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         disk.accesses.clear();
         for (int i = 0; i < 40; i++) {
             harness.append(3 * i + 1, 1, 3, i * 23).drain();
@@ -347,7 +347,7 @@ final class WalRecordRulesTest {
     @DisplayName("R13: a truncation is a record in the same batch as the replacing entries")
     void truncationIsRecordInSameBatch() {
         MemoryDisk disk = new MemoryDisk();
-        JournalHarness harness = JournalHarness.start(disk, false).drain();
+        WalHarness harness = WalHarness.create(disk, false).drain();
         harness.append(1, 1, 3, 10).drain().append(2, 2, 1, 10).drain();
         WalRecordHeader cut = header(disk, batch(2));
         assertThat(cut.type()).isEqualTo(WalRecordType.TRUNCATE);
@@ -355,7 +355,7 @@ final class WalRecordRulesTest {
         assertThat(header(disk, cut.end()).type()).isEqualTo(WalRecordType.COMMAND);
         assertThat(header(disk, cut.end()).durableOrdinal()).isEqualTo(cut.durableOrdinal());
         disk.close();
-        Opening.Recovered found = JournalHarness.recover(disk, false);
+        Opening.Recovered found = WalHarness.recover(disk, false);
         assertThat(found.log().last()).as("the old third entry does not come back").isEqualTo(2);
         assertThat(found.log().term(2)).isEqualTo(2);
     }
@@ -363,9 +363,7 @@ final class WalRecordRulesTest {
     private static WalRecordHeader header(MemoryDisk disk, int offset) {
         StorageId origin =
                 new StorageId(
-                        JournalHarness.IDENTITY.clusterId(),
-                        JournalHarness.IDENTITY.incarnation(),
-                        0);
+                        WalHarness.IDENTITY.clusterId(), WalHarness.IDENTITY.incarnation(), 0);
         WalRecordHeader header = WalRecordHeader.read(bytes(disk), offset, offset, origin, 1);
         return java.util.Objects.requireNonNull(header);
     }
@@ -380,7 +378,7 @@ final class WalRecordRulesTest {
 
         MemoryDisk ambiguous = twoBatches(false);
         ambiguous.makeUnreadable(SEGMENT, batch(2) + 100, 1);
-        Opening.Recovered found = JournalHarness.recover(ambiguous, false);
+        Opening.Recovered found = WalHarness.recover(ambiguous, false);
         assertThat(found.log().last()).isEqualTo(2);
         assertThat(found.suspectFrom()).isEqualTo(2);
         assertThat(found.warnings())
@@ -401,7 +399,7 @@ final class WalRecordRulesTest {
         beside.makeUnreadable(SEGMENT, FileLayout.BLOCK, 1);
         beside.makeUnreadable("vote", 17, 1);
         beside.makeUnreadable("identity", 4096, 1);
-        Opening.Recovered whole = JournalHarness.recover(beside, false);
+        Opening.Recovered whole = WalHarness.recover(beside, false);
         assertThat(whole.log().last()).isEqualTo(2);
         assertThat(whole.suspectFrom()).isEqualTo(3);
         assertThat(whole.warnings())
@@ -441,7 +439,7 @@ final class WalRecordRulesTest {
         MemoryDisk disk = twoBatches(true);
         corruptLastRecord(disk);
         byte[] was = disk.bytes(SEGMENT).clone();
-        Opening.Recovered found = JournalHarness.recover(disk, true);
+        Opening.Recovered found = WalHarness.recover(disk, true);
         assertThat(found.log().last()).isEqualTo(1);
         assertThat(found.warnings())
                 .anyMatch(line ->

@@ -1,6 +1,7 @@
 package io.jangada.sim.storage;
 
 import io.jangada.node.storage.Opening;
+import io.jangada.raft.Check;
 import io.jangada.raft.HardState;
 import io.jangada.sim.disk.Landing;
 import io.jangada.sim.disk.SimDisk;
@@ -8,7 +9,10 @@ import io.jangada.sim.disk.SimDisk.Fault;
 import io.jangada.sim.disk.SimDisk.Faults;
 import io.jangada.sim.disk.SimDisk.Kind;
 import io.jangada.sim.disk.SimDisk.Later;
-import io.jangada.sim.storage.WalModel.ModelEntry;
+import io.jangada.sim.wal.WalHarness;
+import io.jangada.sim.wal.WalModel;
+import io.jangada.sim.wal.WalModel.ModelEntry;
+import io.jangada.sim.wal.WalRecoveryChecker;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -128,7 +132,8 @@ public final class FileCorruptionRow extends ScoreboardRow {
             armed[0] = false;
         }
         disk.cut(unit -> unit == 1 ? Landing.OLD : Landing.NEW);
-        WalHarness.reopen(disk, singleMember, new WalModel()).drain();
+        WalHarness.reopen(disk, singleMember, promises).drain();
+        Check.that(promises.failure == null, "the log failed: " + promises.failure);
         disk.close();
         SimDisk rest = disk.copy();
         addTemporaryFile(rest);

@@ -7,6 +7,8 @@ import io.jangada.sim.disk.Landing;
 import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.disk.SimDisk.Faults;
 import io.jangada.sim.disk.SimDisk.Later;
+import io.jangada.sim.wal.WalModel;
+import io.jangada.sim.wal.WalRecoveryChecker;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,9 @@
 package io.jangada.sim.storage;
 
+import io.jangada.raft.Check;
 import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.wal.WalHarness;
+import io.jangada.sim.wal.WalModel;
 
 /** Fixed sequences of operations on a write-ahead log, into which faults are injected. */
 enum WalScript {
@@ -9,7 +12,7 @@ enum WalScript {
      */
     LIFE {
         @Override
-        void run(SimDisk disk, boolean singleMember, WalModel model) {
+        void play(SimDisk disk, boolean singleMember, WalModel model) {
             WalHarness wal = WalHarness.create(disk, singleMember, model);
             wal.drain().vote(1, 0xa).drain().append(1, 1, 3, 10).drain();
             wal.append(4, 1, 2, 300).append(6, 1, 1, 0).drain();
@@ -28,7 +31,7 @@ enum WalScript {
     /** Batches of the maximum size: eight sectors of records and four of identifiers. */
     LARGE_BATCHES {
         @Override
-        void run(SimDisk disk, boolean singleMember, WalModel model) {
+        void play(SimDisk disk, boolean singleMember, WalModel model) {
             WalHarness wal = WalHarness.create(disk, singleMember, model);
             wal.drain().append(1, 1, 52, 0).drain().append(40, 2, 40, 0).drain();
             disk.close();
@@ -38,7 +41,7 @@ enum WalScript {
     /** Compactions and two resets of the log, with restarts in between. */
     FORGETTING {
         @Override
-        void run(SimDisk disk, boolean singleMember, WalModel model) {
+        void play(SimDisk disk, boolean singleMember, WalModel model) {
             WalHarness wal = WalHarness.create(disk, singleMember, model);
             wal.drain().vote(1, 0xa).drain().append(1, 1, 8, 700).drain();
             wal.append(9, 1, 2, 700).compact(6).append(7, 2, 3, 900).drain();
@@ -59,7 +62,7 @@ enum WalScript {
     /** A short log in few files, small enough to corrupt at every byte. */
     LITTLE {
         @Override
-        void run(SimDisk disk, boolean singleMember, WalModel model) {
+        void play(SimDisk disk, boolean singleMember, WalModel model) {
             WalHarness wal = WalHarness.create(disk, singleMember, model);
             wal.drain().vote(1, 0xa).drain().append(1, 1, 3, 10).drain();
             wal.append(4, 1, 4, 900).drain().vote(2, 0xb).drain();
@@ -69,5 +72,10 @@ enum WalScript {
         }
     };
 
-    abstract void run(SimDisk disk, boolean singleMember, WalModel model);
+    abstract void play(SimDisk disk, boolean singleMember, WalModel model);
+
+    final void run(SimDisk disk, boolean singleMember, WalModel model) {
+        play(disk, singleMember, model);
+        Check.that(model.failure == null, "appends did not complete: " + model.failure);
+    }
 }

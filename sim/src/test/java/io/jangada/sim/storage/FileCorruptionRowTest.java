@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.raft.HardState;
 import io.jangada.sim.storage.FileCorruptionRow.StoredDirectory;
+import io.jangada.sim.wal.WalModel;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,25 +1,26 @@
-package io.jangada.sim.storage;
+package io.jangada.sim.wal;
 
+import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.HardState;
-import io.jangada.sim.disk.SimDisk;
-import io.jangada.sim.storage.WalModel.ModelEntry;
+import io.jangada.sim.wal.WalModel.ModelEntry;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.util.List;
 
 /**
  * Recovers a write-ahead log after a crash and checks that everything acknowledged has survived.
  */
-final class WalRecoveryChecker {
+public final class WalRecoveryChecker {
     /** Whether recovery succeeded, whether it left a suspect tail, and the violation, or null. */
-    record Finding(boolean started, boolean suspect, @Nullable String violation) {}
+    public record Finding(boolean started, boolean suspect, @Nullable String violation) {}
 
     private WalRecoveryChecker() {}
 
     /** Recovers twice, so that the state left by the first recovery is checked too. */
-    static Finding check(SimDisk disk, boolean singleMember, WalModel model) {
+    public static Finding check(Disk disk, boolean singleMember, WalModel model) {
         boolean suspect = false;
         for (int start = 0; start < 2; start++) {
             switch (WalHarness.open(disk, singleMember)) {
@@ -35,7 +36,11 @@ final class WalRecoveryChecker {
                     if (violation != null) {
                         return new Finding(true, suspect, violation);
                     }
-                    disk.close();
+                    try {
+                        disk.close();
+                    } catch (IOException failure) {
+                        return new Finding(true, suspect, "closing failed: " + failure);
+                    }
                 }
             }
         }
@@ -95,7 +100,7 @@ final class WalRecoveryChecker {
     /**
      * Returns whether {@code log} is a prefix of {@code whole}, ignoring payloads that are lost.
      */
-    static boolean isPrefix(List<ModelEntry> log, List<ModelEntry> whole) {
+    public static boolean isPrefix(List<ModelEntry> log, List<ModelEntry> whole) {
         return isPrefix(log, whole, 0);
     }
 

@@ -1,4 +1,4 @@
-package io.jangada.sim.storage;
+package io.jangada.sim.wal;
 
 import io.jangada.raft.HardState;
 
@@ -10,45 +10,42 @@ import java.util.List;
 /**
  * The model of a write-ahead log: the writes that were issued, and which of them were acknowledged.
  */
-final class WalModel {
+public final class WalModel {
     /** One entry; its text is null if its payload is lost. */
-    record ModelEntry(long term, @Nullable String text) {
+    public record ModelEntry(long term, @Nullable String text) {
         private static final String COMPACTED = "forgotten";
 
         /**
          * Returns an entry that a snapshot covers. Only the last such entry has a term; the others
          * have 0.
          */
-        static ModelEntry compacted(long term) {
+        public static ModelEntry compacted(long term) {
             return new ModelEntry(term, COMPACTED);
         }
 
-        boolean isCompacted() {
+        public boolean isCompacted() {
             return COMPACTED.equals(text);
         }
     }
 
     /** The log after each append. */
-    final List<List<ModelEntry>> states = new ArrayList<>(List.of(List.of()));
+    public final List<List<ModelEntry>> states = new ArrayList<>(List.of(List.of()));
 
-    final List<HardState> hardStates = new ArrayList<>(List.of(HardState.INITIAL));
+    public final List<HardState> hardStates = new ArrayList<>(List.of(HardState.INITIAL));
 
     /** The index in {@link #states} of the last acknowledged append. */
-    int persisted;
+    public int persisted;
 
     /** Entries up to this index may have been compacted. */
-    long compacted;
+    public long compacted;
 
     /** The index in {@link #hardStates} of the last acknowledged hard state. */
-    int saved;
+    public int saved;
 
-    @Nullable String failure;
+    public @Nullable String failure;
+    public int failures;
 
-    List<ModelEntry> log() {
+    public List<ModelEntry> log() {
         return states.getLast();
-    }
-
-    HardState hardState() {
-        return hardStates.getLast();
     }
 }
