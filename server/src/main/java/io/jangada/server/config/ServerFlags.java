@@ -221,8 +221,7 @@ public final class ServerFlags {
                     .help(
                             "Raise the NOSPACE alarm and reject writes when the store exceeds this"
                                 + " size; a negative value means no quota. The lowest value among"
-                                + " the members applies to all. At cluster version 1, each member"
-                                + " uses its own, capped at 40% of its heap.");
+                                + " the members applies to all.");
     public static final Flag<Long> MAX_TXN_OPS =
             LIMITS.flag("max-txn-ops", clamped("COUNT", 1, Integer.MAX_VALUE), 128)
                     .help(
@@ -233,8 +232,8 @@ public final class ServerFlags {
                     .shownAs("%s, which is 1.5 MiB")
                     .help(
                             "Maximum size of a client request: at most 67108864, which is 64 MiB."
-                                + " Above 4000000 it needs cluster version 2 and a heap of 20 times"
-                                + " the value; the default --memory-budget-bytes allows 10 MiB.");
+                                    + " Above 4000000 it needs a heap of 20 times the value; the"
+                                    + " default --memory-budget-bytes allows 10 MiB.");
     public static final Flag<Long> MAX_CONCURRENT_STREAMS =
             LIMITS.flag(
                             "max-concurrent-streams",
