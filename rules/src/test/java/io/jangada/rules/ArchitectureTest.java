@@ -85,7 +85,7 @@ final class ArchitectureTest {
                         .classes()
                         .that(
                                 JavaClass.Predicates.resideInAPackage(
-                                        "io.jangada.node.internal.protocol"));
+                                        "io.jangada.node.internal.protocol.."));
         ArchitectureRules.pure().check(protocol);
         // Of its module it uses only values and the observer, so no port can bring effects in.
         assertThat(
@@ -99,7 +99,7 @@ final class ArchitectureTest {
                                                 .matches(
                                                         "io.jangada.node(?!.internal.(protocol|wire)).*"))
                                 .map(JavaClass::getSimpleName))
-                .containsOnly("Observer", "ReadmissionPlan", "Ruling");
+                .containsOnly("Observer", "ReadmissionPlan", "Ruling", "TransferOutcome");
     }
 
     @Test

@@ -1,11 +1,11 @@
 package io.jangada.node.boot;
 
-import io.jangada.node.internal.protocol.BootRules;
-import io.jangada.node.internal.protocol.BootRules.Committed;
-import io.jangada.node.internal.protocol.BootRules.ConnectedBoot;
-import io.jangada.node.internal.protocol.BootRules.RefusedDirectory;
-import io.jangada.node.internal.protocol.BootState;
-import io.jangada.node.internal.protocol.CloneDetector;
+import io.jangada.node.internal.protocol.admission.BootRules;
+import io.jangada.node.internal.protocol.admission.BootRules.Committed;
+import io.jangada.node.internal.protocol.admission.BootRules.ConnectedBoot;
+import io.jangada.node.internal.protocol.admission.BootRules.RefusedDirectory;
+import io.jangada.node.internal.protocol.admission.BootState;
+import io.jangada.node.internal.protocol.admission.CloneDetector;
 import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
@@ -59,8 +59,7 @@ public final class BootGuard {
 
     // Written by the Raft thread.
     private volatile SortedMap<ServerId, Readmission> latest = Collections.emptySortedMap();
-    private volatile Committed committed =
-            new Committed(Collections.emptySortedMap(), LogPosition.START);
+    private volatile Committed committed = Committed.NONE;
     private volatile boolean soleVoter;
     private volatile boolean emptyLog;
     private volatile boolean leads;
@@ -193,8 +192,7 @@ public final class BootGuard {
     }
 
     /** Makes a change that holds once it is durable. */
-    synchronized void update(UnaryOperator<BootState> change) {
-        BootState next = change.apply(state);
+    synchronized void update(BootState next) {
         if (!next.equals(state)) {
             store(next);
         }
@@ -232,16 +230,15 @@ public final class BootGuard {
         Ruling ruling =
                 rules().decide(peer, claim, knownIncarnation, verified, clones, clock.getAsLong());
         if (verified && ruling instanceof Ruling.Accepted) {
-            update(now -> now.afterAccepting(peer, claim, founding.observeHello(peer, claim)));
+            update(state.afterAccepting(peer, claim, founding.observeHello(peer, claim)));
             if (founding.hasBegun() && !claim.emptyLog() && !emptyLog) {
                 recordPartner(peer); // Two followers exchange no entries.
             }
             clones.onAccepted(peer, claim.history());
             refusedPeers.remove(peer);
-        } else if (verified
-                && ruling instanceof Ruling.Refused(var cause, var readmission, var byLeader)) {
-            refusedPeers.put(
-                    peer, new RefusedDirectory(claim, cause == Ruling.Cause.OTHER_INCARNATION));
+        } else if (verified && ruling instanceof Ruling.Refused refusal) {
+            boolean otherIncarnation = refusal.cause() == Ruling.Cause.OTHER_INCARNATION;
+            refusedPeers.put(peer, new RefusedDirectory(claim, otherIncarnation));
         }
         return ruling;
     }

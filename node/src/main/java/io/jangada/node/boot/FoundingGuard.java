@@ -1,10 +1,11 @@
 package io.jangada.node.boot;
 
-import io.jangada.node.internal.protocol.Admission;
-import io.jangada.node.internal.protocol.BootState;
-import io.jangada.node.internal.protocol.Founders;
-import io.jangada.node.internal.protocol.Founders.Contact;
-import io.jangada.node.internal.protocol.Objection;
+import io.jangada.node.internal.protocol.admission.Admission;
+import io.jangada.node.internal.protocol.admission.BootState;
+import io.jangada.node.internal.protocol.admission.Founders;
+import io.jangada.node.internal.protocol.admission.Founders.Contact;
+import io.jangada.node.internal.protocol.admission.FoundingRules;
+import io.jangada.node.internal.protocol.admission.Objection;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
@@ -12,20 +13,16 @@ import io.jangada.raft.ServerId;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 
 /**
- * Keeps an empty data directory from founding a cluster that a peer already has. A founder with an
- * empty log exchanges no message until every other founder has answered its hello or has stayed
- * unreachable, and none while a peer objects. An objection is durable, and only that peer or a
- * re-admission lifts it. node/DESIGN.md gives the reasons.
+ * Applies the rules of founding to the answers that this member's hellos get, and stores the
+ * result.
  *
  * <p>Thread-safe. The transport calls {@link #begin} and the methods {@code on…}, which may wait
  * for the disk like those of {@link BootGuard}. The others never block.
@@ -36,11 +33,12 @@ public final class FoundingGuard {
     private final ServerId self;
     private final BootGuard boots;
     private final LongSupplier clock;
-    private final AtomicReference<Founders> founders = new AtomicReference<>(Founders.NONE);
+    private volatile Founders founders = Founders.NONE;
 
     private volatile Members members = Members.NONE;
     private volatile boolean startedBlank;
     private volatile boolean foundedAlone;
+    private volatile boolean alone;
     private volatile boolean begun;
     private volatile boolean versionHeld;
 
@@ -52,15 +50,12 @@ public final class FoundingGuard {
 
     void updateLatest(Members latest) {
         members = latest;
+        alone = latest.all().equals(Set.of(self));
     }
 
     /** A sole founder may have elected itself by the time the transport calls {@link #begin}. */
     void onEmptyLog() {
         startedBlank = true;
-    }
-
-    private boolean isAlone() {
-        return members.all().equals(Set.of(self));
     }
 
     /**
@@ -70,16 +65,9 @@ public final class FoundingGuard {
      * @param waitNanos how long to keep trying a founder that cannot be reached
      */
     public void begin(Collection<ServerId> peers, long waitNanos) {
-        Members initial = members;
-        List<ServerId> others =
-                (isBlank() || isNewCluster()) && initial.isVoter(self)
-                        ? peers.stream()
-                                .filter(peer -> initial.isVoter(peer) && !peer.equals(self))
-                                .toList()
-                        : List.of();
-        founders.set(Founders.asking(others, clock.getAsLong(), waitNanos));
+        step(rules -> rules.begin(self, members, peers, clock.getAsLong(), waitNanos));
         begun = true;
-        foundedAlone = startedBlank && isAlone();
+        foundedAlone = startedBlank && alone;
     }
 
     /** Whether the transport supports this guard. */
@@ -89,45 +77,36 @@ public final class FoundingGuard {
 
     /** The peer has accepted this member's hello. */
     public void onAccepted(ServerId peer) {
-        boots.update(state -> state.withoutObjection(peer));
-        founders.updateAndGet(all -> all.withData(peer, false).withContact(peer, Contact.ACCEPTED));
+        step(rules -> rules.onAccepted(peer));
     }
 
     /**
      * The peer's own hello shows data, so the cluster exists even if the peer cannot be reached.
      */
     public void onCalledWithData(ServerId peer) {
-        founders.updateAndGet(all -> boots.isAcceptedBy(peer) ? all : all.withData(peer, true));
+        step(rules -> rules.onCalledWithData(peer, boots.isAcceptedBy(peer)));
     }
 
     /** The peer knows this member with another data directory. */
     public void onKnownWithOtherDirectory(ServerId peer) {
-        recordObjection(peer, Objection.RAN_BEFORE);
-        onKnownByUnlistedPeer(peer);
-        founders.updateAndGet(all -> all.withContact(peer, Contact.REFUSED));
+        step(rules -> rules.onKnownWithOtherDirectory(peer, clock.getAsLong()));
     }
 
     /**
      * A peer that the configuration need not list knows this member with another data directory. A
      * sole founder has no founder to ask, and learns only this way that its cluster exists and has
-     * grown. It gives way only just after the founding: later, clients rely on its own data.
+     * grown.
      */
     public void onKnownByUnlistedPeer(ServerId peer) {
-        giveWay(peer, Objection.RAN_BEFORE);
+        step(rules -> rules.giveWay(peer, Objection.RAN_BEFORE, clock.getAsLong()));
     }
 
     /**
      * A server with the data of another cluster expects one of its members at this address. That is
      * how a restored or forced cluster appears to its sole founder, whose settings give other ids.
      */
-    public void onCalledByOtherCluster(ServerId caller) {
-        giveWay(caller, Objection.OTHER_CLUSTER);
-    }
-
-    private void giveWay(ServerId peer, Objection objection) {
-        if (isSoleFounder() && founders().isOnProbation(clock.getAsLong())) {
-            boots.restrict(state -> state.withFoundingRevoked(peer, objection));
-        }
+    public void onCalledByOtherCluster(ServerId peer) {
+        step(rules -> rules.giveWay(peer, Objection.OTHER_CLUSTER, clock.getAsLong()));
     }
 
     /**
@@ -135,14 +114,12 @@ public final class FoundingGuard {
      * member has not: it starts with a log.
      */
     public boolean isSoleFounder() {
-        return foundedAlone && isAlone();
+        return foundedAlone && alone;
     }
 
     /** The peer reports that the cluster has removed this member. */
     public void onRemoved(ServerId peer) {
-        if (founders().includes(peer)) {
-            onKnownWithOtherDirectory(peer);
-        }
+        step(rules -> rules.onRemoved(peer, clock.getAsLong()));
     }
 
     /**
@@ -151,12 +128,7 @@ public final class FoundingGuard {
      * @param hasData false if its log is known to be empty, as with a mistyped setting
      */
     public void onOtherCluster(ServerId peer, boolean hasData) {
-        if (!hasData) {
-            boots.update(state -> state.withoutObjection(peer));
-        } else if (founders().includes(peer)) {
-            recordObjection(peer, Objection.OTHER_CLUSTER);
-        }
-        onRefused(peer, hasData);
+        step(rules -> rules.onOtherCluster(peer, hasData));
     }
 
     /**
@@ -166,8 +138,7 @@ public final class FoundingGuard {
      * @param hasData false if its log is known to be empty
      */
     public void onRefused(ServerId peer, boolean hasData) {
-        founders.updateAndGet(
-                all -> all.withData(peer, hasData).withContact(peer, Contact.REFUSED));
+        step(rules -> rules.onRefused(peer, hasData));
     }
 
     /**
@@ -177,44 +148,50 @@ public final class FoundingGuard {
      */
     public void onUnreachable(ServerId peer, long attemptNanos) {
         long began = clock.getAsLong() - attemptNanos;
-        founders.updateAndGet(all -> all.withFailedAttempt(peer, began));
+        step(rules -> rules.onUnreachable(peer, began));
     }
 
-    /** Call it before the answer is noted: the member may vote once no founder is awaited. */
-    private void recordObjection(ServerId peer, Objection objection) {
-        boots.restrict(state -> state.withObjection(peer, objection, boots.hasEmptyLog()));
+    private void step(UnaryOperator<FoundingRules> event) {
+        synchronized (boots) {
+            FoundingRules next = event.apply(rules());
+            if (next.isObjectedTo()) {
+                boots.restrict(state -> next.stored());
+            } else {
+                boots.update(next.stored());
+            }
+            founders = next.founders();
+        }
     }
 
-    private boolean isBlank() {
-        return boots.state().isBlank(boots.hasEmptyLog());
+    /** Reads the founders first, because {@link #step} writes them last. */
+    private FoundingRules rules() {
+        return new FoundingRules(founders, boots.state(), boots.hasEmptyLog(), isSoleFounder());
     }
 
-    /** Whether this member still waits for the answer of a founder. */
-    public boolean isAsking() {
-        return isBlank() && !founders().select(Contact.AWAITED).isEmpty();
+    /** Whether the peers have had the time to answer since {@link #begin}. */
+    public boolean hasWaited() {
+        return founders.hasWaited(clock.getAsLong());
+    }
+
+    /** Whether this member may exchange no message, because it awaits a founder or one objects. */
+    public boolean isSilent() {
+        FoundingRules rules = rules();
+        return rules.verdict() == Admission.Founding.SILENT || rules.isObjectedTo();
     }
 
     /** Whether a peer objects to this member's empty directory, or to the cluster it founded. */
     public boolean isRefused() {
-        return boots.state().isObjectedTo(boots.hasEmptyLog());
+        return rules().isObjectedTo();
     }
 
     /** Whether this member may send or receive {@code message}. */
     public boolean allows(Message message) {
-        return verdict().allows(message);
+        return rules().verdict().allows(message);
     }
 
     /** Whether a member with an empty log may be elected. */
     public boolean mayFound() {
-        return verdict() == Admission.Founding.OPEN;
-    }
-
-    private Admission.Founding verdict() {
-        return founders().verdict(boots.state(), boots.hasEmptyLog());
-    }
-
-    private Founders founders() {
-        return Objects.requireNonNull(founders.get());
+        return rules().verdict() == Admission.Founding.OPEN;
     }
 
     /**
@@ -223,7 +200,7 @@ public final class FoundingGuard {
      */
     boolean observeHello(ServerId peer, BootClaim claim) {
         BootState state = boots.state();
-        if (!begun || !isBlank()) {
+        if (!begun || !boots.state().isBlank(boots.hasEmptyLog())) {
             return state.newCluster();
         }
         return (state.newCluster() || state.peers().isEmpty())
@@ -250,25 +227,24 @@ public final class FoundingGuard {
 
     /** The founders that this member has asked, and that do not run as members of its cluster. */
     public SortedSet<ServerId> absentFounders() {
-        return founders().select(Contact.REFUSED, Contact.UNREACHABLE);
+        return founders.select(Contact.REFUSED, Contact.UNREACHABLE);
     }
 
     /** Says why this member does not found a cluster, and what to do; null if it may. */
     public @Nullable String describe() {
         SortedMap<ServerId, Objection> objections = boots.state().objections();
-        if (boots.isRefused() && !objections.isEmpty()) {
+        boolean blank = boots.state().isBlank(boots.hasEmptyLog());
+        if (!objections.isEmpty() && (blank || boots.isRefused())) {
             Map.Entry<ServerId, Objection> first = objections.firstEntry();
-            return RefusalAdvice.foundedAgain(self, first.getKey(), first.getValue());
+            return boots.isRefused()
+                    ? RefusalAdvice.foundedAgain(self, first.getKey(), first.getValue())
+                    : RefusalAdvice.emptyDirectory(self, first.getKey(), first.getValue());
         }
-        if (!isBlank()) {
+        if (!blank) {
             return null;
         }
-        if (!objections.isEmpty()) {
-            Map.Entry<ServerId, Objection> first = objections.firstEntry();
-            return RefusalAdvice.emptyDirectory(self, first.getKey(), first.getValue());
-        }
-        Set<ServerId> awaited = founders().select(Contact.AWAITED);
-        Set<ServerId> holdingData = founders().holdingData();
+        Set<ServerId> awaited = founders.select(Contact.AWAITED);
+        Set<ServerId> holdingData = founders.holdingData();
         if (!awaited.isEmpty()) {
             return "this member has no data, and is asking the members %s whether the cluster exists"
                     .formatted(awaited);

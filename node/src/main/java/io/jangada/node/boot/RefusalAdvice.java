@@ -1,6 +1,6 @@
 package io.jangada.node.boot;
 
-import io.jangada.node.internal.protocol.Objection;
+import io.jangada.node.internal.protocol.admission.Objection;
 import io.jangada.raft.ServerId;
 
 import java.util.Collection;

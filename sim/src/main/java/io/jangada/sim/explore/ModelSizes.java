@@ -54,9 +54,7 @@ public final class ModelSizes {
 
     /** Returns the sizes in the order of the file. */
     public List<ModelBounds> sizes() {
-        List<ModelBounds> sizes = new ArrayList<>();
-        counts.keySet().forEach(size -> sizes.add(ModelBounds.parse(size)));
-        return sizes;
+        return counts.keySet().stream().map(ModelBounds::parse).toList();
     }
 
     /** Returns the recorded state count for these bounds, if there is one. */

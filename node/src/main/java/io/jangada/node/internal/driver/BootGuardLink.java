@@ -3,7 +3,7 @@ package io.jangada.node.internal.driver;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.FoundingGuard;
 import io.jangada.node.boot.LogPosition;
-import io.jangada.node.internal.protocol.Admission;
+import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.raft.Members;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
@@ -37,7 +37,7 @@ final class BootGuardLink {
         }
         FoundingGuard founding = guard.founding();
         Admission.Founding stage =
-                founding.isAsking() || founding.isRefused()
+                founding.isSilent()
                         ? Admission.Founding.SILENT
                         : founding.mayFound()
                                 ? Admission.Founding.OPEN

@@ -16,6 +16,7 @@ public final class CatchUpWorker implements Part {
     private static final long PAUSE_NANOS = 10_000_000;
 
     private final Driver<?> driver;
+    private final LocalStateLoader localState;
     private final StartupGate startup;
     private final CommitHint hint;
     private final Supplier<CompletableFuture<?>> read;
@@ -34,6 +35,7 @@ public final class CatchUpWorker implements Part {
             CommitHint hint,
             Supplier<CompletableFuture<?>> read) {
         this.driver = driver;
+        this.localState = driver.published().localState();
         this.startup = startup;
         this.hint = hint;
         this.read = read;
@@ -50,17 +52,15 @@ public final class CatchUpWorker implements Part {
     public boolean turn() {
         if (!started) {
             started = true;
-            driver.published().localState().onHintRead(hint.read());
+            localState.onHintRead(hint.read());
         }
         if (driver.isStopped()) {
             idle = true;
         } else if (startup.isOpen()) {
-            driver.published()
-                    .localState()
-                    .wakeOnCommit(wake); // First, so that no commit goes unnoticed.
+            localState.wakeOnCommit(wake); // First, so that no commit goes unnoticed.
             idle = !writeHint();
             if (!idle) {
-                driver.published().localState().wakeOnCommit(null);
+                localState.wakeOnCommit(null);
             }
         } else if (lastRead.isDone() && driver.published().status().leader() != null) {
             lastRead = read.get();
@@ -70,7 +70,7 @@ public final class CatchUpWorker implements Part {
 
     /** Returns false if there was nothing to write. */
     public boolean writeHint() {
-        LogPosition committed = driver.published().localState().committed();
+        LogPosition committed = localState.committed();
         if (!started
                 || !startup.isOpen()
                 || driver.isStopped()

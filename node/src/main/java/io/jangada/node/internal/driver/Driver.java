@@ -20,13 +20,13 @@ import io.jangada.node.internal.membership.MembershipCoordinator;
 import io.jangada.node.internal.membership.VersionTracker;
 import io.jangada.node.internal.progress.ApplyMonitor;
 import io.jangada.node.internal.proposal.ProposalCoordinator;
-import io.jangada.node.internal.protocol.Admission;
 import io.jangada.node.internal.protocol.Facts;
 import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.protocol.ProtocolOutput;
 import io.jangada.node.internal.protocol.ProtocolSettings;
 import io.jangada.node.internal.protocol.SoleVoterRule;
+import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.node.internal.queue.DeadlineQueue;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.MessageSender;
@@ -144,9 +144,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                         protocol.damaged(),
                         start.snapshot().lastIncludedIndex());
         this.leadership = new LeadershipCoordinator(member, this, slowDisk, lastTickNanos);
-        this.membership =
-                new MembershipCoordinator(
-                        member, this, leadership.reports(), boots::absentFounders);
+        this.membership = new MembershipCoordinator(member, this, boots::absentFounders);
         this.snapshots =
                 new SnapshotCoordinator(
                         new SnapshotContext(
@@ -178,19 +176,14 @@ public final class Driver<R> implements Part, ProtocolRunner {
         step(new ProtocolInput.Started(member.journal().recoveredDamage()));
         repairs.publishCounts();
         snapshots.installer().start(start.snapshot(), commitIndex);
+        boolean forced = SoleVoterRule.endsWithForcedConfiguration(start.log(), start.prevTerm());
         try {
             if (protocol.mayVote(facts())) { // Else its log may end in an outdated configuration.
-                snapshots
-                        .strategy()
-                        .planRebase(
-                                SoleVoterRule.endsWithForcedConfiguration(
-                                        start.log(), start.prevTerm()));
+                snapshots.strategy().planRebase(forced);
             }
         } catch (MachineMismatchException mismatch) {
-            member.inbox()
-                    .report(
-                            new DriverInbox.FatalError(
-                                    String.valueOf(mismatch.getMessage()), mismatch));
+            String what = String.valueOf(mismatch.getMessage());
+            member.inbox().report(new DriverInbox.FatalError(what, mismatch));
         }
         membership.tracker().update(protocol.core(), commitIndex, turnNanos);
     }
@@ -291,10 +284,11 @@ public final class Driver<R> implements Part, ProtocolRunner {
         requestQueues.forEach(queue -> queue.expire(now));
         reads.expireUnapplied(now);
         leadership.review(now, snapshots.strategy().shouldHandOver(now), repairs.isWorthWaiting());
-        membership.reviewPromotions(now);
+        step(new ProtocolInput.LearnersReviewed());
         proposals.expireSessions(now);
         snapshots.tick(now);
-        if (reads.lag().update(now, raft.status(), raft.durableTerm()) || repairs.isApplyPaused()) {
+        if (reads.lag().update(now, raft.status(), raft.durableTerm())
+                || repairs.state().stage().isPaused()) {
             reads.failAll(Reason.BEHIND);
         }
     }
@@ -312,7 +306,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                         commits.holdsEntriesBack() || proposals.forwarder().isWindowFull());
         membership.tracker().update(raft, status.commitIndex(), now);
         boots.update(status);
-        published.followers().update(raft, status, leadership.reports(), ticked);
+        published.followers().update(protocol, status, ticked);
         published.publish(status);
         membership.versions().update(now, raft.members(), leader().id() != null);
         snapshots.serveRequests(now, status);
@@ -364,8 +358,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
             }
             case DriverInbox.FetchedToApply fetched -> commits.onFetched(fetched);
             case DriverInbox.ChangeRequested change -> membership.onRequested(change);
-            case DriverInbox.TransferRequested transfer ->
-                    leadership.transfers().request(transfer, turnNanos);
+            case DriverInbox.TransferRequested transfer -> leadership.request(transfer);
             case DriverInbox.TurnRequested() -> {}
             case DriverInbox.FatalError(var what, var cause) -> failStop(what, cause);
         }
@@ -376,7 +369,6 @@ public final class Driver<R> implements Part, ProtocolRunner {
             proposals.forwarder().resendAll();
         }
         membership.versionRaiser().onConnectionChanged(peer);
-        leadership.reports().onConnectionChanged(peer);
         member.sender().discardQueued(peer);
         step(new ProtocolInput.ConnectionClosed(peer));
     }
@@ -388,7 +380,6 @@ public final class Driver<R> implements Part, ProtocolRunner {
         }
         step(new ProtocolInput.ConnectionAccepted(peer));
         repairs.update(turnNanos); // The peer's first frame may follow in this turn.
-        leadership.reports().onConnectionChanged(peer);
         membership.versionRaiser().onConnectionChanged(peer);
     }
 
@@ -402,10 +393,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
             case PeerMessage.Core core -> receiveCore(from, core);
             case PeerMessage.Heartbeat beat -> step(new ProtocolInput.Received(from, beat));
             case PeerMessage.Repair repair -> repairs.onMessage(from, repair, turnNanos);
-            case PeerMessage.Progress(var progress) -> {
-                leadership.onProgress(from, progress, turnNanos);
-                membership.onProgressReported(turnNanos);
-            }
+            case PeerMessage.Progress progress -> step(new ProtocolInput.Received(from, progress));
             case PeerMessage.ChunkRequest(var request) ->
                     snapshots.onChunkRequest(from, request, lastTickNanos);
             case PeerMessage.ChunkResponse(var chunk, var payloads) ->
@@ -444,7 +432,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                 leadership.isDiskSlow(),
                 snapshots.strategy().isRebasing(),
                 member.journal().firstSuspectIndex(),
-                repairs.machine(),
+                snapshots.installer().isStateLost(),
                 leadership.monitor().isBehind(),
                 member.applier().lastApplied(),
                 commits.dispatchedIndex());
@@ -464,6 +452,11 @@ public final class Driver<R> implements Part, ProtocolRunner {
                 case ProtocolOutput.Send(var to, var message) -> send(to, message);
                 case ProtocolOutput.Core(var core) -> execute(core, input);
                 case ProtocolOutput.Repair repair -> repairs.execute(repair, turnNanos);
+                case ProtocolOutput.TransferAnswered(long id, var outcome) ->
+                        leadership.complete(id, outcome);
+                case ProtocolOutput.ChangeReviewed(var change, boolean admitted) ->
+                        membership.onReviewed(change, admitted);
+                case ProtocolOutput.Promote(var next) -> membership.promote(next);
                 case ProtocolOutput.Redeliver(var from, var message) -> {
                     Frame frame = new Frame(member.config().group(), message, List.of());
                     member.inbox().receive(from, List.of(frame));
@@ -493,7 +486,6 @@ public final class Driver<R> implements Part, ProtocolRunner {
             case Output.Refuse(var ticket, var why) -> {
                 proposals.forwarder().onRejected(why);
                 reads.onRejected(ticket);
-                leadership.transfers().onRejected(ticket, why);
                 membership.changes().onRejected(ticket, why, raft.durableTerm());
             }
             case Output.Reconfigured(var next) -> {
@@ -505,16 +497,12 @@ public final class Driver<R> implements Part, ProtocolRunner {
                     membership.changes().onEnded(ticket, done, raft.durableTerm());
             case Output.Changed changed -> {
                 published.onLeaderChanged(changed.leader());
-                leadership.reports().onLeaderChanged(raft.status().currentTerm());
                 membership.onLeaderChanged();
                 proposals.onLeaderChanged();
                 reads.retryRejected();
             }
-            case Output.TransferEnded(var ticket, var done) -> {
-                // The caller may ask for the leader as soon as its future completes.
-                published.publish(raft.status());
-                leadership.transfers().onEnded(ticket, done ? raft.status().leader() : null);
-            }
+            // The caller may ask for the leader as soon as its future completes.
+            case Output.TransferEnded ignored -> published.publish(raft.status());
             case Output.FetchSnapshot fetch -> snapshots.installer().fetch(fetch);
             case Output.Restore restore -> snapshots.installer().restore(restore);
             case Output.Send send -> throw new IllegalStateException(send + " bypassed the rules");
@@ -584,7 +572,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         member.reads().stop();
         reads.failAll(Reason.STOPPED);
         member.applier().stop();
-        leadership.transfers().failAll();
+        leadership.stop();
         membership.stop();
         snapshots.saver().discardDeferred();
         DriverInbox.failRequests(member.inbox().drain());
@@ -641,7 +629,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
 
     /** Whether this member lags so far that clients should use another one. */
     public boolean isBehind() {
-        return reads.lag().isLagging() || repairs.isReplacingState() || isRefused();
+        return reads.lag().isLagging() || repairs.state().stage().isOutOfService() || isRefused();
     }
 
     /** Whether the cluster refuses this member's data directory. Any thread. */

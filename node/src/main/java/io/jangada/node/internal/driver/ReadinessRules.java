@@ -16,22 +16,8 @@ import java.util.function.Supplier;
  * applies wins, so a cause comes before its consequences. Any thread may ask. A server asks for
  * each call, so the path of a ready member neither locks nor allocates.
  */
-public final class ReadinessRules {
-    private final Driver<?> driver;
-    private final StartupGate startup;
-    private final @Nullable BootGuard guard;
-    private final Supplier<Stats> stats;
-
-    public ReadinessRules(
-            Driver<?> driver,
-            StartupGate startup,
-            @Nullable BootGuard guard,
-            Supplier<Stats> stats) {
-        this.driver = driver;
-        this.startup = startup;
-        this.guard = guard;
-        this.stats = stats;
-    }
+public record ReadinessRules(
+        Driver<?> driver, StartupGate startup, @Nullable BootGuard guard, Supplier<Stats> stats) {
 
     public Readiness current() {
         Status status = driver.published().status();
@@ -49,13 +35,13 @@ public final class ReadinessRules {
                     "this member's data directory is refused as an older or a second copy; "
                             + RefusalAdvice.readmit(status.self().toString()));
         }
-        if (driver.repairs().isWaitingForRepair()) {
+        if (driver.repairs().state().isHalted()) {
             return Readiness.notReady(
                     Cause.REPAIRING,
                     "this member cannot apply the entries after index %d, because its store is damaged; it needs a snapshot from an intact member, or else a backup"
                             .formatted(status.lastApplied()));
         }
-        if (driver.repairs().isReplacingState()) {
+        if (driver.repairs().state().stage().isOutOfService()) {
             return Readiness.notReady(
                     Cause.REPAIRING,
                     "this member is replacing its damaged store with another member's snapshot");

@@ -1,4 +1,4 @@
-/** Decides when this member hands over leadership, and to whom. */
+/** Measures whether this member is fit to lead. */
 @NullMarked
 package io.jangada.node.internal.leadership;
 

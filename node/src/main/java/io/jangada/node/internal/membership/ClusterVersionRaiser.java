@@ -82,8 +82,8 @@ public final class ClusterVersionRaiser {
         }
     }
 
-    public void onReceived(ServerId from, Message message) {
-        if (attempting && message instanceof Message.HeartbeatReply reply && isFresh(reply)) {
+    public void onReceived(ServerId from, Message.HeartbeatReply reply) {
+        if (attempting && isFresh(reply)) {
             confirmed.add(from);
         }
     }

@@ -6,7 +6,7 @@ import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.context.KnownLeader;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
-import io.jangada.node.internal.progress.FollowerReports;
+import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Input;
@@ -16,6 +16,8 @@ import io.jangada.raft.Raft;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,15 +25,14 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Takes a membership change from its request through its checks to the protocol, promotes learners,
- * and raises the cluster version. Owned by the driver.
+ * Takes a membership change from its request through its checks to the protocol, and raises the
+ * cluster version. Owned by the driver.
  */
 public final class MembershipCoordinator {
     private final MemberContext<?> member;
     private final ProtocolRunner runner;
     private final Raft raft;
     private final MembershipChanges changes;
-    private final PromotionGate promotions;
     private final RemovedMemberGuard removedMembers;
     private final MembershipTracker tracker;
     private final VersionTracker versions;
@@ -40,7 +41,6 @@ public final class MembershipCoordinator {
     public MembershipCoordinator(
             MemberContext<?> member,
             ProtocolRunner runner,
-            FollowerReports reports,
             Supplier<Set<ServerId>> absentFounders) {
         Config config = member.config();
         NodeState state = member.applier().state();
@@ -52,23 +52,8 @@ public final class MembershipCoordinator {
                         member.boot(),
                         config.requestTimeout(),
                         (to, message) -> member.sender().send(to, message, List.of()));
-        this.promotions =
-                new PromotionGate(
-                        raft,
-                        reports,
-                        this::stepChange,
-                        ticket ->
-                                changes.onRejected(
-                                        ticket, Refusal.NOT_CAUGHT_UP, raft.durableTerm()));
         this.removedMembers = new RemovedMemberGuard(state, member.inbox()::publishRemoved);
-        this.tracker =
-                new MembershipTracker(
-                        config.self(),
-                        config.core().heartbeat(),
-                        member.transport(),
-                        member.stop(),
-                        removedMembers,
-                        changes::onCommitted);
+        this.tracker = new MembershipTracker(member, removedMembers, changes::onCommitted);
         this.versions = new VersionTracker(config, state);
         this.versionRaiser =
                 new ClusterVersionRaiser(
@@ -113,44 +98,40 @@ public final class MembershipCoordinator {
     }
 
     private void submit(Input.ChangeMembers change) {
-        promotions.submit(change, runner.facts().now());
+        runner.step(new ProtocolInput.ChangeSubmitted(change));
     }
 
-    /** Steps the core, unless the input is a membership change that adds an unusable member. */
-    private void stepChange(Input input) {
-        if (input instanceof Input.ChangeMembers(var ticket, var expected, var next)
-                && expected.equals(raft.members())) {
-            // Programs for version 1 may add a member first, and supply its address afterwards.
-            Refusal why =
-                    tracker.addsMemberWithoutAddress(expected, next)
-                                    && member.applier().state().clusterVersion()
-                                            > ClusterVersion.INITIAL
-                            ? Refusal.BAD_CONFIGURATION
-                            : removedMembers.check(expected, next, isCaughtUpLeader());
-            if (why != null) {
-                changes.onRejected(ticket, why, raft.durableTerm());
-                return;
-            }
+    /**
+     * Steps the core with a change that the protocol has admitted, unless it adds an unusable
+     * member.
+     */
+    public void onReviewed(Input.ChangeMembers change, boolean admitted) {
+        Refusal why = admitted ? check(change.expected(), change.next()) : Refusal.NOT_CAUGHT_UP;
+        if (why == null) {
+            runner.stepCore(change);
+        } else {
+            changes.onRejected(change.ticket(), why, raft.durableTerm());
         }
-        runner.stepCore(input);
+    }
+
+    private @Nullable Refusal check(Members expected, Members next) {
+        if (!expected.equals(raft.members())) {
+            return null; // The core refuses it.
+        }
+        // Programs for version 1 may add a member first, and supply its address afterwards.
+        return tracker.addsMemberWithoutAddress(expected, next)
+                        && member.applier().state().clusterVersion() > ClusterVersion.INITIAL
+                ? Refusal.BAD_CONFIGURATION
+                : removedMembers.check(expected, next, isCaughtUpLeader());
     }
 
     private void startReadRound() {
         var unused = member.reads().offerWithoutApply();
     }
 
-    public void onProgressReported(long now) {
-        promotions.update(now);
-    }
-
-    public void reviewPromotions(long now) {
-        promotions.update(now);
-        Members next = member.shortcuts() ? promotions.nextPromotion() : null;
-        if (next != null) {
-            onRequested(
-                    new DriverInbox.ChangeRequested(
-                            raft.members(), next, new CompletableFuture<>()));
-        }
+    public void promote(Members next) {
+        onRequested(
+                new DriverInbox.ChangeRequested(raft.members(), next, new CompletableFuture<>()));
     }
 
     public void raiseVersionIfAllowed(long now, Predicate<Payload> propose) {
@@ -165,7 +146,7 @@ public final class MembershipCoordinator {
 
     public void onLeaderChanged() {
         versionRaiser.onLeaderChanged();
-        tracker.onLeaderChanged(runner.leader().id());
+        member.transport().leader(runner.leader().id());
     }
 
     public void stop() {

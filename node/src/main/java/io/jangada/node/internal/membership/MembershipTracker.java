@@ -1,26 +1,20 @@
 package io.jangada.node.internal.membership;
 
-import io.jangada.node.Stop;
-import io.jangada.node.Transport;
+import io.jangada.node.internal.context.MemberContext;
 import io.jangada.raft.Members;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.SortedSet;
 import java.util.function.Consumer;
 
 /**
- * Tracks the cluster configuration. It reports the members and the leader to the transport, and
- * notifies the embedder when this member has been removed. Owned by the driver.
+ * Tracks the cluster configuration. It reports the members to the transport, and notifies the
+ * embedder when this member has been removed. Owned by the driver.
  */
 public final class MembershipTracker {
-    private final ServerId self;
-    private final long removalDelayNanos;
-    private final Transport transport;
-    private final Stop stop;
+    private final MemberContext<?> context;
     private final RemovedMemberGuard removedMembers;
     private final Consumer<Members> onCommitted;
 
@@ -35,23 +29,13 @@ public final class MembershipTracker {
     private long removedAtNanos;
     private boolean removalReported;
 
-    /**
-     * @param removalDelayNanos how long to delay the report of this member's removal, so that its
-     *     last messages can be sent
-     * @param onCommitted receives each configuration that this member sees committed
-     */
-    public MembershipTracker(
-            ServerId self,
-            long removalDelayNanos,
-            Transport transport,
-            Stop stop,
+    /** {@code onCommitted} receives each configuration that this member sees committed. */
+    MembershipTracker(
+            MemberContext<?> context,
             RemovedMemberGuard removedMembers,
             Consumer<Members> onCommitted) {
+        this.context = context;
         this.removedMembers = removedMembers;
-        this.self = self;
-        this.removalDelayNanos = removalDelayNanos;
-        this.transport = transport;
-        this.stop = stop;
         this.onCommitted = onCommitted;
     }
 
@@ -60,16 +44,11 @@ public final class MembershipTracker {
         settled = false;
     }
 
-    /** Called when the leader changes; the argument is null if no leader is known. */
-    public void onLeaderChanged(@Nullable ServerId leader) {
-        transport.leader(leader);
-    }
-
     /** Whether {@code next} adds a member that the transport could not connect to. */
     public boolean addsMemberWithoutAddress(Members current, Members next) {
         SortedSet<ServerId> added = next.all();
         added.removeAll(current.all());
-        return !added.stream().allMatch(member -> transport.hasAddress(member, next));
+        return !added.stream().allMatch(member -> context.transport().hasAddress(member, next));
     }
 
     /** Called after each turn of the driver. */
@@ -90,10 +69,11 @@ public final class MembershipTracker {
         if (index != reportedIndex || settled != reportedSettled) {
             reportedIndex = index;
             reportedSettled = settled;
-            transport.committed(index, settled);
+            context.transport().committed(index, settled);
         }
         removedMembers.update();
-        if (removed && now - removedAtNanos >= removalDelayNanos) {
+        // The delay lets the last messages of this member leave.
+        if (removed && now - removedAtNanos >= context.config().core().heartbeat()) {
             reportRemoval("this member was removed from the cluster");
         }
     }
@@ -130,7 +110,7 @@ public final class MembershipTracker {
 
     private void publish(Members next, long index, Members newest, long now) {
         if (!next.equals(committed) || !newest.equals(latest)) {
-            transport.members(next, index, newest);
+            context.transport().members(next, index, newest);
         }
         if (!next.equals(committed)) {
             committed = next;
@@ -138,7 +118,7 @@ public final class MembershipTracker {
             onCommitted.accept(next);
         }
         latest = newest;
-        boolean member = next.all().contains(self);
+        boolean member = next.all().contains(context.config().self());
         if (wasMember && !member && !removed) {
             removedAtNanos = now;
         }
@@ -159,7 +139,7 @@ public final class MembershipTracker {
     private void reportRemoval(String why) {
         if (!removalReported) {
             removalReported = true;
-            stop.removed(why);
+            context.stop().removed(why);
         }
     }
 }

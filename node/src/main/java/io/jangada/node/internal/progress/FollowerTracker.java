@@ -1,5 +1,6 @@
 package io.jangada.node.internal.progress;
 
+import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.raft.Members;
 import io.jangada.raft.PeerStatus;
 import io.jangada.raft.Raft;
@@ -24,10 +25,9 @@ public final class FollowerTracker {
 
     private volatile View view = View.NONE;
 
-    public FollowerTracker() {}
-
     /** Called after each turn of the driver. */
-    public void update(Raft raft, Status status, FollowerReports reports, boolean ticked) {
+    public void update(Protocol protocol, Status status, boolean ticked) {
+        Raft raft = protocol.core();
         View last = view;
         if (status.role() != Standing.LEADER) {
             if (last.term() != 0) {
@@ -44,7 +44,7 @@ public final class FollowerTracker {
                             raft.members(),
                             raft.peers().stream()
                                     .map(peer ->
-                                            new Follower(peer, reports.appliedIndex(peer.peer())))
+                                            new Follower(peer, protocol.reportedIndex(peer.peer())))
                                     .toList());
         }
     }

@@ -1,7 +1,4 @@
-/**
- * Tracks how far this member's state machine and the followers have got, and decides when a leader
- * is stuck. Promotion and leadership transfers depend on that.
- */
+/** Tracks how far this member's state machine and the followers have got. */
 @NullMarked
 package io.jangada.node.internal.progress;
 

@@ -36,7 +36,6 @@ final class CopySearch {
     private final Raft raft;
     private final DamagedEntries damaged;
     private final RuleTimers timers;
-    private final long timeoutNanos;
     private @Nullable RepairAttempt current;
 
     CopySearch(ProtocolState state) {
@@ -44,7 +43,6 @@ final class CopySearch {
         this.raft = state.raft;
         this.damaged = state.damaged;
         this.timers = state.timers;
-        this.timeoutNanos = state.settings.core().electionTimeoutMin();
     }
 
     boolean isActive() {
@@ -56,7 +54,7 @@ final class CopySearch {
     }
 
     long giveUpNanos() {
-        return GIVE_UP_TIMEOUTS * timeoutNanos;
+        return GIVE_UP_TIMEOUTS * state.timeoutNanos;
     }
 
     /**
@@ -78,12 +76,12 @@ final class CopySearch {
         }
         if (current == null || !current.entry.equals(next)) {
             current = new RepairAttempt(next);
-            timers.start(RuleTimer.REPAIR_RETRY, timeoutNanos / 2);
-            timers.start(RuleTimer.REPAIR_OVERDUE, timeoutNanos);
-            timers.start(RuleTimer.REPAIR_STUCK, HAND_OVER_TIMEOUTS * timeoutNanos);
+            timers.start(RuleTimer.REPAIR_RETRY, state.timeoutNanos / 2);
+            timers.start(RuleTimer.REPAIR_OVERDUE, state.timeoutNanos);
+            timers.start(RuleTimer.REPAIR_STUCK, HAND_OVER_TIMEOUTS * state.timeoutNanos);
             state.emit(new ProtocolOutput.FindCopies(requestFor(next)));
         } else if (!timers.isRunning(RuleTimer.REPAIR_RETRY)) {
-            timers.start(RuleTimer.REPAIR_RETRY, timeoutNanos / 2);
+            timers.start(RuleTimer.REPAIR_RETRY, state.timeoutNanos / 2);
             for (ServerId peer : peers.connected()) {
                 if (!peers.incapable().contains(peer)) {
                     state.send(peer, requestFor(next));

@@ -1,11 +1,14 @@
 package io.jangada.node.internal.protocol;
 
+import io.jangada.node.internal.protocol.admission.Admission;
+
 /**
  * What a member knows about its surroundings when it steps the {@link Protocol}.
  *
  * @param now monotonic nanoseconds, read after the input arrived
  * @param rebasing whether the log is about to be replaced, so that nothing may be appended
  * @param firstSuspectIndex {@link Long#MAX_VALUE} if the log has no suspect entry
+ * @param stateLost whether only the position of the state machine's snapshot is known
  * @param applyBehind whether the state machine has been too slow lately
  * @param dispatchedIndex the last entry that was passed to the applier
  */
@@ -16,26 +19,18 @@ public record Facts(
         boolean diskSlow,
         boolean rebasing,
         long firstSuspectIndex,
-        Machine machine,
+        boolean stateLost,
         boolean applyBehind,
         long appliedIndex,
         long dispatchedIndex) {
-    /** The condition of the state machine. */
-    public enum Machine {
-        USABLE,
-        /** It is damaged, and refuses requests until it is replaced. */
-        OUT_OF_SERVICE,
-        /** Only the position of its snapshot is known. */
-        LOST
-    }
 
     /** The facts of an accepted member whose disk is sound and which applies entries at once. */
     public static Facts healthy(long now) {
-        return healthy(now, Admission.ACCEPTED);
+        return healthy(now, Admission.ACCEPTED, Long.MAX_VALUE);
     }
 
-    public static Facts healthy(long now, Admission admission) {
+    public static Facts healthy(long now, Admission admission, long applied) {
         long all = Long.MAX_VALUE;
-        return new Facts(now, admission, false, false, false, all, Machine.USABLE, false, all, all);
+        return new Facts(now, admission, false, false, false, all, false, false, applied, applied);
     }
 }

@@ -166,16 +166,14 @@ public final class LogRepairRules {
                                 configuration ? Payload.members(payload.bytes()) : null));
             }
         }
-        state.emit(
-                new ProtocolOutput.Notice(
-                        false,
-                        "repaired log entries %d to %d of term %d from %s; %d damaged entries remain"
-                                .formatted(
-                                        entries.first(),
-                                        entries.last(),
-                                        entries.term(entries.first()),
-                                        source,
-                                        damaged.count())));
+        state.inform(
+                "repaired log entries %d to %d of term %d from %s; %d damaged entries remain"
+                        .formatted(
+                                entries.first(),
+                                entries.last(),
+                                entries.term(entries.first()),
+                                source,
+                                damaged.count()));
     }
 
     void onRequest(ServerId from, EntryRequest request) {
@@ -197,7 +195,7 @@ public final class LogRepairRules {
     private Availability availability(long index, long term) {
         Status status = raft.status();
         if (index < status.firstLogIndex()) {
-            boolean hasState = state.facts.machine() != Facts.Machine.LOST && !state.isPrefixLost();
+            boolean hasState = !state.facts.stateLost() && !state.isPrefixLost();
             return hasState ? Availability.APPLIED : Availability.DAMAGED;
         }
         if (index > status.lastLogIndex() || raft.term(index) != term) {

@@ -1,6 +1,7 @@
 package io.jangada.node.internal.protocol;
 
 import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
 import io.jangada.node.internal.wire.RepairMessage.EntryResponse;
 import io.jangada.node.storage.Payload;
@@ -18,9 +19,10 @@ import io.jangada.raft.Status;
 import java.util.List;
 
 /**
- * One member's protocol: the Raft core with fast failover, lease reads, re-admission, founding and
- * the repair of the log. The same state, facts, input and random timeouts always give the same
- * outputs. Only {@link #step} changes the state. Not thread-safe.
+ * One member's protocol: the Raft core with fast failover, lease reads, re-admission, founding,
+ * promotion, the choice of a successor, and the repair of log and state. The same state, facts,
+ * input and random timeouts always give the same outputs. Only {@link #step} changes the state. Not
+ * thread-safe.
  */
 public final class Protocol {
     /** Whether the {@link SoleVoterRule} has yet to be applied after a start. */
@@ -35,6 +37,7 @@ public final class Protocol {
     private final LeaseReadGuard leaseGuard;
     private final LogRepairRules repairs;
     private final CopySearch search;
+    private final PromotionGate promotions;
     private Startup startup = Startup.DONE;
 
     private Protocol(Raft raft, ProtocolSettings settings) {
@@ -43,6 +46,7 @@ public final class Protocol {
         this.leaseGuard = new LeaseReadGuard(settings.core());
         this.repairs = new LogRepairRules(state);
         this.search = new CopySearch(state);
+        this.promotions = new PromotionGate(state);
     }
 
     /** Creates a follower from its recovered state. Its timers run from its first step. */
@@ -78,17 +82,27 @@ public final class Protocol {
                 if (peer.equals(raft.status().leader())) {
                     state.failover.onConnectionClosed(peer, raft.members());
                 }
+                state.reports.onConnectionChanged(peer);
                 state.step(new Input.Lost(peer));
             }
             case ProtocolInput.ConnectionAccepted(var peer) -> {
                 state.failover.onConnectionAccepted(peer);
+                state.reports.onConnectionChanged(peer);
                 search.onConnected(peer);
             }
             case ProtocolInput.ApplierPolled() ->
                     state.campaigns.releaseTimeoutNow(state.isCaughtUp(), state::emit);
             case ProtocolInput.LeadershipReviewed review -> reviewLeadership(review);
+            case ProtocolInput.FitnessReviewed own -> {
+                boolean unrepaired = !repairs.isStoring() && search.isStuck();
+                state.handOvers.review(own, unrepaired || !state.hasUsableState());
+            }
+            case ProtocolInput.Transfer transfer ->
+                    state.transfers.request(transfer.id(), transfer.to());
+            case ProtocolInput.ChangeSubmitted(var change) -> promotions.submit(change);
+            case ProtocolInput.LearnersReviewed() -> promotions.promoteNext();
             case ProtocolInput.CommitRestored(long index) -> {
-                if (!facts.rebasing() && !isBlocked(facts)) {
+                if (!facts.rebasing() && !state.isBlocked()) {
                     state.restoreCommitIndex(index);
                 }
             }
@@ -131,7 +145,15 @@ public final class Protocol {
             } else if (repair instanceof EntryResponse response) {
                 repairs.onResponse(from, response);
                 search.onResponse(from, term, response);
+            } else if (repair instanceof RepairMessage.TurnRequest) {
+                state.turns.onRequest(from);
+            } else if (repair instanceof RepairMessage.TurnResponse response) {
+                state.turns.onResponse(from, response);
             }
+        } else if (message instanceof PeerMessage.Progress(var progress)) {
+            state.reports.onMessage(from, progress);
+            state.transfers.update();
+            promotions.update();
         }
     }
 
@@ -163,7 +185,7 @@ public final class Protocol {
 
     /** A leader needs disk space for its first entry; without it, it could not even serve reads. */
     private boolean canLead() {
-        return !state.facts.diskFull() && !isBlocked(state.facts);
+        return !state.facts.diskFull() && !state.isBlocked();
     }
 
     private void campaignIfDue() {
@@ -196,11 +218,12 @@ public final class Protocol {
             // A pre-vote that waited for the disk may have left since the leader became known.
             state.campaigns.onLeaderKnown();
         }
-        boolean blocked = isBlocked(state.facts) && state.isLeader() && !review.worthWaiting();
+        boolean blocked = state.isBlocked() && state.isLeader() && !review.worthWaiting();
         if (state.timers.checkLasted(RuleTimer.BLOCKED_LEADERSHIP, blocked, search.giveUpNanos())
                 || review.diskStalled()) {
             state.step(new Input.QuorumSilent()); // The core steps down as if it had no quorum.
         }
+        promotions.update();
     }
 
     /**
@@ -228,6 +251,7 @@ public final class Protocol {
             case ProtocolInput.SuspectsCovered(var snapshot) -> repairs.trustEntriesOf(snapshot);
             case ProtocolInput.SuspectsTrusted(long index) ->
                     state.repair(new RepairInput.Trusted(index));
+            case ProtocolInput.StateReviewed review -> state.replacement.review(review);
             case ProtocolInput.RepairPolled peers -> search.poll(peers, repairs.isStoring());
         }
     }
@@ -245,16 +269,9 @@ public final class Protocol {
         return state.readmission.mayVote(facts.admission());
     }
 
-    /** Whether this member cannot apply its log until it is repaired. */
-    public boolean isBlocked(Facts facts) {
-        return facts.machine() != Facts.Machine.USABLE
-                || state.damaged.firstAfter(facts.dispatchedIndex()) != null;
-    }
-
-    /** Whether damage makes another member the better leader. */
-    public boolean shouldHandOver(Facts facts) {
-        return facts.machine() != Facts.Machine.USABLE
-                || (!repairs.isStoring() && search.isStuck());
+    /** The applied index that a follower last reported to this leader, or -1. */
+    public long reportedIndex(ServerId peer) {
+        return state.reports.appliedIndex(peer);
     }
 
     /** Whether a {@link ProtocolInput.RepairPolled} has anything to do. */
@@ -297,6 +314,10 @@ public final class Protocol {
         return state.campaigns.holdsTimeoutNow();
     }
 
+    public boolean isPrefixLost() {
+        return state.isPrefixLost();
+    }
+
     public boolean isRunning(RuleTimer timer) {
         return state.timers.isRunning(timer);
     }
@@ -310,16 +331,9 @@ public final class Protocol {
         return state.damaged;
     }
 
-    /** Returns an independent protocol in the same state, with the same settings. */
-    public Protocol copy() {
-        Protocol copy = decode(raft.copy(), encodeRules(), state.settings);
-        copy.state.timers.copyClock(state.timers);
-        return copy;
-    }
-
     /** Encodes all state beside the core's. Equal states have equal bytes, whatever the time. */
     public Bytes encodeRules() {
-        StateCodec codec = new StateCodec();
+        StateCodec codec = new StateCodec(state.now());
         transcribe(codec);
         return codec.toBytes();
     }
@@ -337,5 +351,6 @@ public final class Protocol {
         leaseGuard.transcribe(codec);
         repairs.transcribe(codec);
         search.transcribe(codec);
+        promotions.transcribe(codec);
     }
 }

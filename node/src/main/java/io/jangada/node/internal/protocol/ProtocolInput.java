@@ -10,6 +10,8 @@ import io.jangada.raft.Output;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -67,7 +69,25 @@ public sealed interface ProtocolInput {
      */
     record LeadershipReviewed(boolean diskStalled, boolean worthWaiting) implements ProtocolInput {}
 
-    /** An event in the repair of the log. */
+    /**
+     * Polls the followers, and lets a leader look for a successor.
+     *
+     * @param exportsFail whether a follower cannot catch up from this member
+     * @param diskBehind whether the others commit without this member's slow disk
+     */
+    record FitnessReviewed(boolean exportsFail, boolean diskBehind, boolean applyStuck)
+            implements ProtocolInput {}
+
+    /** Asks for a leadership transfer; to the best voter if {@code to} is null. */
+    record Transfer(long id, @Nullable ServerId to) implements ProtocolInput {}
+
+    /** Asks whether the new voters of a change have caught up. */
+    record ChangeSubmitted(Input.ChangeMembers change) implements ProtocolInput {}
+
+    /** Lets a leader promote a joining learner. */
+    record LearnersReviewed() implements ProtocolInput {}
+
+    /** An event in the repair of the log or the state. */
     sealed interface Repair extends ProtocolInput {}
 
     /** A read has met damage. */
@@ -97,6 +117,25 @@ public sealed interface ProtocolInput {
      */
     record RepairPolled(
             List<ServerId> connected, SortedSet<ServerId> incapable, boolean snapshotPromised)
+            implements Repair {}
+
+    /**
+     * Advances the replacement of a damaged state.
+     *
+     * @param halted whether an entry cannot be applied, so that the member has nothing to lose
+     * @param patching whether a repair that needs no snapshot is advancing
+     * @param outOfSpace whether a download has just filled the disk
+     */
+    record StateReviewed(
+            boolean damaged,
+            boolean halted,
+            boolean restoring,
+            boolean patching,
+            long storedIndex,
+            RepairPolled peers,
+            StateReplacement.Source source,
+            long downloadedBytes,
+            boolean outOfSpace)
             implements Repair {}
 
     /**

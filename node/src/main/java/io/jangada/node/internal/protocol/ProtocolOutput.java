@@ -1,9 +1,12 @@
 package io.jangada.node.internal.protocol;
 
+import io.jangada.node.TransferOutcome;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
+import io.jangada.raft.Input;
+import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 import io.jangada.raft.ServerId;
@@ -24,7 +27,16 @@ public sealed interface ProtocolOutput {
     /** A line for the operator's log. */
     record Notice(boolean warning, String text) implements ProtocolOutput {}
 
-    /** An effect in the repair of the log. */
+    /** The outcome of a {@link ProtocolInput.Transfer}. */
+    record TransferAnswered(long id, TransferOutcome outcome) implements ProtocolOutput {}
+
+    /** The answer to a {@link ProtocolInput.ChangeSubmitted}. */
+    record ChangeReviewed(Input.ChangeMembers change, boolean admitted) implements ProtocolOutput {}
+
+    /** Request the change to {@code next}, which promotes a learner. */
+    record Promote(Members next) implements ProtocolOutput {}
+
+    /** An effect in the repair of the log or the state. */
     sealed interface Repair extends ProtocolOutput {}
 
     /** Look for the entries in memory, or else on disk and at the peers. */
@@ -47,4 +59,15 @@ public sealed interface ProtocolOutput {
 
     /** Stop the member, because no copy exists. */
     record GiveUp(String reason) implements Repair {}
+
+    /**
+     * What to do about a damaged state until the next review.
+     *
+     * @param probeIndex ask for the offer of a snapshot that includes this index, unless it is 0
+     * @param downloadIndex likewise, but download the snapshot
+     * @param needsEntry whether to propose an empty entry
+     */
+    record ReplaceState(
+            StateReplacement.Stage stage, long probeIndex, long downloadIndex, boolean needsEntry)
+            implements Repair {}
 }

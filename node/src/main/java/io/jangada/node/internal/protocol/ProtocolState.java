@@ -30,6 +30,14 @@ final class ProtocolState {
     final LeaseWaiver waiver;
     final ReadmissionGate readmission;
     final CampaignGate campaigns;
+    final FollowerReports reports;
+    final LeadershipTransfers transfers;
+    final HandOverPolicy handOvers;
+    final RepairTurns turns;
+    final StateReplacement replacement;
+
+    /** The shortest election timeout. */
+    final long timeoutNanos;
 
     /** Those of the step in progress. */
     Facts facts = Facts.healthy(0);
@@ -39,10 +47,16 @@ final class ProtocolState {
     ProtocolState(Raft raft, ProtocolSettings settings) {
         this.raft = raft;
         this.settings = settings;
+        this.timeoutNanos = settings.core().electionTimeoutMin();
         this.failover = new LeaderFailureDetector(raft.status().self(), settings, timers);
         this.waiver = new LeaseWaiver(settings.shortcuts());
         this.readmission = new ReadmissionGate(raft);
-        this.campaigns = new CampaignGate(settings.core().electionTimeoutMin(), timers);
+        this.campaigns = new CampaignGate(timeoutNanos, timers);
+        this.reports = new FollowerReports(this);
+        this.transfers = new LeadershipTransfers(this);
+        this.handOvers = new HandOverPolicy(this);
+        this.turns = new RepairTurns(this);
+        this.replacement = new StateReplacement(this);
     }
 
     void beginStep(Facts current) {
@@ -85,8 +99,8 @@ final class ProtocolState {
             if (output instanceof Output.Send(var to, var message)) {
                 sendFromCore(to, message, payloads);
             } else {
-                observe(output);
                 emit(new ProtocolOutput.Core(output));
+                observe(output);
             }
         }
     }
@@ -94,7 +108,11 @@ final class ProtocolState {
     private void observe(Output output) {
         switch (output) {
             case Output.ReadReady ready -> waiver.onReadConfirmed(ready.ticket());
+            case Output.Refuse(long ticket, var why) -> transfers.onRejected(ticket, why);
+            case Output.TransferEnded(long ticket, boolean done) ->
+                    transfers.onEnded(ticket, done ? raft.status().leader() : null);
             case Output.Changed changed -> {
+                reports.onLeaderChanged();
                 failover.reset();
                 if (changed.leader() != null) {
                     campaigns.onLeaderKnown();
@@ -142,6 +160,10 @@ final class ProtocolState {
         }
     }
 
+    void inform(String text) {
+        emit(new ProtocolOutput.Notice(false, text));
+    }
+
     void warn(String text) {
         emit(new ProtocolOutput.Notice(true, text));
     }
@@ -151,6 +173,19 @@ final class ProtocolState {
             outputs = new ArrayList<>();
         }
         outputs.add(output);
+    }
+
+    long now() {
+        return timers.uptimeNanos();
+    }
+
+    boolean hasUsableState() {
+        return !facts.stateLost() && !replacement.stage().isOutOfService();
+    }
+
+    /** Whether this member cannot apply its log until it is repaired. */
+    boolean isBlocked() {
+        return !hasUsableState() || damaged.firstAfter(facts.dispatchedIndex()) != null;
     }
 
     boolean isLeader() {
@@ -181,5 +216,10 @@ final class ProtocolState {
         waiver.transcribe(codec);
         readmission.transcribe(codec);
         campaigns.transcribe(codec);
+        reports.transcribe(codec);
+        transfers.transcribe(codec);
+        handOvers.transcribe(codec);
+        turns.transcribe(codec);
+        replacement.transcribe(codec);
     }
 }

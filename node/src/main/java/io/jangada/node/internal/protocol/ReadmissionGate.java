@@ -1,6 +1,7 @@
 package io.jangada.node.internal.protocol;
 
 import io.jangada.node.boot.LogPosition;
+import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.raft.Message;
 import io.jangada.raft.Raft;

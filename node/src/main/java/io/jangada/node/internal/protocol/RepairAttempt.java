@@ -5,7 +5,6 @@ import io.jangada.node.storage.DamagedEntry;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.SortedSet;
 import java.util.StringJoiner;
@@ -84,9 +83,7 @@ final class RepairAttempt {
 
     void transcribe(StateCodec codec) {
         entry = DamagedEntries.transcribe(codec, entry);
-        List<Long> ids = responses.keySet().stream().map(ServerId::value).toList();
-        for (long id : codec.list(ids, 0L, codec::number)) {
-            ServerId peer = new ServerId(id);
+        for (ServerId peer : codec.servers(responses.keySet())) {
             Response said = responses.getOrDefault(peer, new Response(Availability.UNKNOWN, 0));
             onResponse(
                     peer,

@@ -27,5 +27,17 @@ public enum RuleTimer {
     /** Until it stops, because no copy exists. */
     REPAIR_HOPELESS,
     /** Until a leader that cannot apply its log steps down. */
-    BLOCKED_LEADERSHIP
+    BLOCKED_LEADERSHIP,
+    /** Until an unfit leader tries all successors again. */
+    UNFIT_BACKOFF,
+    /** Until a leader tries to hand over to a higher priority. */
+    PRIORITY_BACKOFF,
+    /** Until a leader with a higher priority has shown that it can lead. */
+    PRIORITY_SETTLED,
+    /** Until a member asks again for its turn to replace its state. */
+    TURN_REQUEST,
+    /** Until the leader may give that turn to another member. */
+    TURN_HOLD,
+    /** Until the member in its turn proposes another empty entry. */
+    EMPTY_ENTRY
 }

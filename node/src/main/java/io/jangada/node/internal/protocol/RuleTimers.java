@@ -10,6 +10,7 @@ final class RuleTimers {
     private final long[] remainingNanos = new long[RuleTimer.values().length];
     private boolean clockKnown;
     private long now;
+    private long uptimeNanos;
 
     RuleTimers() {
         Arrays.fill(remainingNanos, STOPPED);
@@ -25,15 +26,16 @@ final class RuleTimers {
         }
         clockKnown = true;
         now = time;
+        uptimeNanos += elapsed;
     }
 
     long nanosUntil(long time) {
         return clockKnown ? time - now : 0;
     }
 
-    void copyClock(RuleTimers other) {
-        clockKnown = other.clockKnown;
-        now = other.now;
+    /** The time since the first step, for waits that are not one per member. */
+    long uptimeNanos() {
+        return uptimeNanos;
     }
 
     void start(RuleTimer timer, long nanos) {

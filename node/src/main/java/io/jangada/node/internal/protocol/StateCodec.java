@@ -1,6 +1,11 @@
 package io.jangada.node.internal.protocol;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.Codec;
+import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
@@ -19,16 +24,19 @@ import java.util.function.UnaryOperator;
  */
 final class StateCodec {
     private final boolean decoding;
+    private final long uptimeNanos;
     private ByteBuffer buffer;
 
     /** Creates an encoder. */
-    StateCodec() {
+    StateCodec(long uptimeNanos) {
+        this.uptimeNanos = uptimeNanos;
         decoding = false;
         buffer = ByteBuffer.allocate(256);
     }
 
     /** Creates a decoder. */
     StateCodec(Bytes encoded) {
+        uptimeNanos = 0;
         decoding = true;
         buffer = encoded.buffer();
     }
@@ -54,6 +62,11 @@ final class StateCodec {
         return value;
     }
 
+    /** Encodes a reading of {@link RuleTimers#uptimeNanos} as its age. */
+    long instant(long value) {
+        return uptimeNanos - number(uptimeNanos - value);
+    }
+
     boolean flag(boolean value) {
         return number(value ? 1 : 0) != 0;
     }
@@ -67,12 +80,24 @@ final class StateCodec {
         return id == 0 ? null : new ServerId(id);
     }
 
+    List<ServerId> servers(Collection<ServerId> values) {
+        return list(values, new ServerId(1), id -> new ServerId(number(id.value())));
+    }
+
     String text(String value) {
-        char[] chars = Arrays.copyOf(value.toCharArray(), (int) number(value.length()));
-        for (int i = 0; i < chars.length; i++) {
-            chars[i] = (char) number(chars[i]);
+        return new String(bytes(value.getBytes(UTF_8)), UTF_8);
+    }
+
+    Members members(Members value) {
+        return Payload.members(Bytes.owned(bytes(Codec.encode(value).toArray())));
+    }
+
+    private byte[] bytes(byte[] value) {
+        byte[] all = Arrays.copyOf(value, (int) number(value.length));
+        for (int i = 0; i < all.length; i++) {
+            all[i] = (byte) number(all[i]);
         }
-        return new String(chars);
+        return all;
     }
 
     /** A decoder passes {@code blank} to {@code element} in place of each value. */

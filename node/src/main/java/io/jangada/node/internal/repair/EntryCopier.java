@@ -65,7 +65,7 @@ final class EntryCopier {
     void send(ServerId to, EntryRequest request) {
         List<Payload> cached = journal.cached(request.first(), request.last());
         if (cached != null) {
-            respond(to, request, Availability.INTACT, limit(cached));
+            respond(to, request, limit(cached));
         } else if (!reading.contains(to)
                 && journal.fetch(
                         request.first(),
@@ -95,17 +95,11 @@ final class EntryCopier {
         while (count < read.count() && read.term(read.first() + count) == request.entryTerm()) {
             count++;
         }
-        respond(
-                to,
-                request,
-                count > 0 ? Availability.INTACT : Availability.UNKNOWN,
-                payloads.subList(0, count));
+        respond(to, request, payloads.subList(0, count));
     }
 
-    private void respond(
-            ServerId to, EntryRequest request, Availability availability, List<Payload> payloads) {
-        peers.send(
-                to,
-                new EntryResponse(request.first(), request.entryTerm(), availability, payloads));
+    private void respond(ServerId to, EntryRequest request, List<Payload> payloads) {
+        Availability has = payloads.isEmpty() ? Availability.UNKNOWN : Availability.INTACT;
+        peers.send(to, new EntryResponse(request.first(), request.entryTerm(), has, payloads));
     }
 }

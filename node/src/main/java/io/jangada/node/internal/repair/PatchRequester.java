@@ -28,10 +28,10 @@ final class PatchRequester {
     private long sentAtNanos;
     private int source;
 
-    PatchRequester(PatchMailbox mailbox, RepairPeers peers, long electionTimeoutNanos) {
-        this.mailbox = mailbox;
+    PatchRequester(RepairPeers peers) {
+        this.mailbox = peers.member().applier().patches();
         this.peers = peers;
-        this.timeoutNanos = electionTimeoutNanos;
+        this.timeoutNanos = peers.member().electionTimeoutNanos();
     }
 
     /** Sends the request if it is due, and returns whether the repair is advancing. */

@@ -6,7 +6,6 @@ import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.membership.VersionTracker;
 import io.jangada.node.internal.protocol.DamagedEntries;
-import io.jangada.node.internal.protocol.Facts;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.protocol.ProtocolOutput;
 import io.jangada.node.internal.queue.DriverInbox;
@@ -14,32 +13,26 @@ import io.jangada.node.internal.snapshot.SnapshotCoordinator;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
-import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
-import io.jangada.node.internal.wire.RepairMessage.EntryResponse;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Manifest;
 import io.jangada.raft.Check;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
-import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out what the protocol decides about a damaged log, and has a lost or damaged state
- * replaced from a peer. Owned by the driver; any thread may read the counts.
+ * Carries out what the protocol decides about a damaged log and a lost or damaged state. Owned by
+ * the driver; any thread may read the counts.
  */
 public final class RepairCoordinator {
     private final MemberContext<?> member;
     private final ProtocolRunner runner;
-    private final Raft raft;
     private final Journal journal;
     private final RepairPeers peers;
     private final SnapshotCoordinator snapshots;
     private final EntryCopier copier;
     private final SnapshotRequester requester;
-    private final RepairTurnExchange turns;
     private final StateRepairer state;
 
     /** The manifest of a lost snapshot, until the core has been given it or another snapshot. */
@@ -61,16 +54,12 @@ public final class RepairCoordinator {
             Runnable proposeEmptyEntry) {
         this.member = member;
         this.runner = runner;
-        this.raft = runner.protocol().core();
         this.journal = member.journal();
         this.snapshots = snapshots;
         this.peers = new RepairPeers(member, runner, versions);
         this.copier = new EntryCopier(member, runner, peers);
-        this.requester = new SnapshotRequester(member, runner.protocol(), peers, snapshots);
-        this.turns = new RepairTurnExchange(peers, member.electionTimeoutNanos());
-        this.state =
-                new StateRepairer(
-                        member, raft, dispatcher, peers, requester, turns, proposeEmptyEntry);
+        this.requester = new SnapshotRequester(peers, snapshots.installer());
+        this.state = new StateRepairer(dispatcher, peers, requester, proposeEmptyEntry);
         this.lostSnapshot = journal.lostSnapshot();
     }
 
@@ -95,21 +84,22 @@ public final class RepairCoordinator {
     public void onMessage(ServerId from, PeerMessage.Repair message, long now) {
         PatchMailbox patches = member.applier().patches();
         switch (message.message()) {
-            case EntryRequest ignored -> runner.step(new ProtocolInput.Received(from, message));
-            case EntryResponse ignored -> runner.step(new ProtocolInput.Received(from, message));
-            case RepairMessage.SnapshotRequest(long minIndex) ->
-                    peers.send(
-                            from,
-                            isStateLost() || state.isDamaged()
-                                    ? new RepairMessage.SnapshotResponse(null, false)
-                                    : snapshots.offerForRepair(from, minIndex, now));
+            case RepairMessage.SnapshotRequest(long index) ->
+                    peers.send(from, offer(from, index, now));
             case RepairMessage.SnapshotResponse response ->
                     requester.onResponse(from, message.term(), response);
-            case RepairMessage.TurnRequest() -> turns.onRequest(from, now);
-            case RepairMessage.TurnResponse response -> turns.onResponse(from, response);
             case RepairMessage.PatchRequest(var request) -> patches.onRequest(from, request);
             case RepairMessage.PatchResponse(var patch) -> patches.onPatch(patch);
+            default -> runner.step(new ProtocolInput.Received(from, message));
         }
+    }
+
+    private RepairMessage offer(ServerId to, long minIndex, long now) {
+        return snapshots.installer().isStateLost()
+                        || runner.protocol().isPrefixLost()
+                        || state.isDamaged()
+                ? new RepairMessage.SnapshotResponse(null, false)
+                : snapshots.offerForRepair(to, minIndex, now);
     }
 
     public void execute(ProtocolOutput.Repair output, long now) {
@@ -126,6 +116,7 @@ public final class RepairCoordinator {
             }
             case ProtocolOutput.CompactPast(long index) -> snapshots.compactPast(index, now);
             case ProtocolOutput.NeedSnapshot(long index) -> neededByLog = index;
+            case ProtocolOutput.ReplaceState plan -> state.execute(plan);
             case ProtocolOutput.GiveUp(String reason) ->
                     member.inbox().report(new DriverInbox.FatalError(reason, null));
         }
@@ -146,7 +137,7 @@ public final class RepairCoordinator {
         if (replacesSuspects) {
             snapshots.compactPast(index, now);
             Check.that(
-                    raft.status().firstLogIndex() > index,
+                    runner.protocol().core().status().firstLogIndex() > index,
                     "the entries that a snapshot has replaced were not compacted");
         }
     }
@@ -160,9 +151,7 @@ public final class RepairCoordinator {
             reviewSuspects();
             neededByLog = 0;
             if (runner.protocol().isRepairing()) {
-                runner.step(
-                        new ProtocolInput.RepairPolled(
-                                peers.connected(), peers.incapable(), requester.isPromised()));
+                runner.step(peers.poll(requester.isPromised()));
             }
             snapshots.installer().needSnapshotFor(Math.max(neededByLog, state.update(now)));
             requester.update(now);
@@ -190,7 +179,7 @@ public final class RepairCoordinator {
      * and replicates while it waits for its state, so that a majority may lose theirs at once.
      */
     private void continueWithoutState(Manifest lost) {
-        if (!isPrefixLost()) {
+        if (!runner.protocol().isPrefixLost()) {
             lostSnapshot = null;
         } else if (peers.canRepair()) {
             lostSnapshot = null;
@@ -198,40 +187,9 @@ public final class RepairCoordinator {
         }
     }
 
-    private boolean isPrefixLost() {
-        Status status = raft.status();
-        return status.commitIndex() < status.snapshotIndex();
-    }
-
-    private boolean isStateLost() {
-        return snapshots.installer().isStateLost() || isPrefixLost();
-    }
-
-    public Facts.Machine machine() {
-        if (snapshots.installer().isStateLost()) {
-            return Facts.Machine.LOST;
-        }
-        return state.isOutOfService() ? Facts.Machine.OUT_OF_SERVICE : Facts.Machine.USABLE;
-    }
-
     /** See {@link ProtocolInput.LeadershipReviewed}. */
     public boolean isWorthWaiting() {
         return requester.isPromised() || (state.isHalted() && peers.others().isEmpty());
-    }
-
-    /** Whether the member refuses requests until its damaged state is replaced. Any thread. */
-    public boolean isReplacingState() {
-        return state.isOutOfService();
-    }
-
-    /** Whether that is because it cannot apply its next entry. Any thread. */
-    public boolean isWaitingForRepair() {
-        return state.isHalted();
-    }
-
-    /** Whether the member applies nothing until then, so that reads would only time out. */
-    public boolean isApplyPaused() {
-        return state.isPaused();
     }
 
     /** The entries that are damaged now. */
@@ -254,5 +212,9 @@ public final class RepairCoordinator {
 
     public boolean isSnapshotPromised() {
         return requester.isPromised();
+    }
+
+    public StateRepairer state() {
+        return state;
     }
 }

@@ -1,15 +1,13 @@
 package io.jangada.node.internal.repair;
 
-import io.jangada.node.Config;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.membership.VersionTracker;
-import io.jangada.node.internal.queue.MessageSender;
+import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
-import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 
 import java.util.List;
@@ -21,29 +19,13 @@ import java.util.SortedSet;
  * <p>The messages belong to cluster version 2. A member with a damaged log may be unable to apply
  * the entry that raised the version, so it also sends them if it and the peer allow that version.
  */
-final class RepairPeers {
+record RepairPeers(MemberContext<?> member, ProtocolRunner runner, VersionTracker versions) {
     private static final int CLUSTER_VERSION = 2;
-
-    private final Config config;
-    private final Raft raft;
-    private final NodeState state;
-    private final VersionTracker versions;
-    private final ProtocolRunner runner;
-    private final MessageSender sender;
-
-    RepairPeers(MemberContext<?> member, ProtocolRunner runner, VersionTracker versions) {
-        this.config = member.config();
-        this.raft = runner.protocol().core();
-        this.state = member.applier().state();
-        this.versions = versions;
-        this.runner = runner;
-        this.sender = member.sender();
-    }
 
     /** The other members of the latest configuration. */
     SortedSet<ServerId> others() {
-        SortedSet<ServerId> others = raft.members().all();
-        others.remove(config.self());
+        SortedSet<ServerId> others = runner.protocol().core().members().all();
+        others.remove(member.config().self());
         return others;
     }
 
@@ -54,11 +36,13 @@ final class RepairPeers {
 
     /** The servers that have connected since this member started. */
     List<ServerId> connected() {
-        return versions.advertisers().stream().filter(peer -> !peer.equals(config.self())).toList();
+        ServerId self = member.config().self();
+        return versions.advertisers().stream().filter(peer -> !peer.equals(self)).toList();
     }
 
     /** Whether {@code peer} is known to take no repair messages from this member. */
     boolean isIncapable(ServerId peer) {
+        NodeState state = member.applier().state();
         VersionSupport support = versions.advertisedBy(peer);
         return state.clusterVersion() < CLUSTER_VERSION
                 && (state.support().allowed() < CLUSTER_VERSION
@@ -70,16 +54,22 @@ final class RepairPeers {
         return !capable().isEmpty() && others().stream().noneMatch(this::isIncapable);
     }
 
-    SortedSet<ServerId> incapable() {
+    /** Describes the peers to the protocol. A new leader may not have connected yet. */
+    ProtocolInput.RepairPolled poll(boolean snapshotPromised) {
         SortedSet<ServerId> incapable = others();
         incapable.addAll(connected());
+        ServerId leader = runner.leader().id();
+        if (leader != null) {
+            incapable.add(leader);
+        }
         incapable.removeIf(peer -> !isIncapable(peer));
-        return incapable;
+        return new ProtocolInput.RepairPolled(connected(), incapable, snapshotPromised);
     }
 
     void send(ServerId to, RepairMessage message) {
         if (!runner.facts().admission().isSilent()) {
-            sender.send(to, new PeerMessage.Repair(raft.durableTerm(), message));
+            long term = runner.protocol().core().durableTerm();
+            member.sender().send(to, new PeerMessage.Repair(term, message));
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.jangada.node.internal.repair;
 
-import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.protocol.Protocol;
-import io.jangada.node.internal.snapshot.SnapshotCoordinator;
+import io.jangada.node.internal.protocol.StateReplacement;
+import io.jangada.node.internal.snapshot.SnapshotInstaller;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotRequest;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
 import io.jangada.node.storage.Journal;
@@ -25,7 +25,7 @@ final class SnapshotRequester {
 
     private final Protocol protocol;
     private final RepairPeers peers;
-    private final SnapshotCoordinator snapshots;
+    private final SnapshotInstaller installer;
     private final Journal journal;
     private final long retryNanos;
 
@@ -46,16 +46,12 @@ final class SnapshotRequester {
 
     private boolean offered;
 
-    SnapshotRequester(
-            MemberContext<?> member,
-            Protocol protocol,
-            RepairPeers peers,
-            SnapshotCoordinator snapshots) {
-        this.protocol = protocol;
+    SnapshotRequester(RepairPeers peers, SnapshotInstaller installer) {
+        this.protocol = peers.runner().protocol();
         this.peers = peers;
-        this.snapshots = snapshots;
-        this.journal = member.journal();
-        this.retryNanos = member.electionTimeoutNanos() / 2;
+        this.installer = installer;
+        this.journal = peers.member().journal();
+        this.retryNanos = peers.member().electionTimeoutNanos() / 2;
     }
 
     /** Whether a peer is preparing or sending the snapshot. Any thread may call this. */
@@ -77,9 +73,7 @@ final class SnapshotRequester {
     }
 
     private long requestedIndex() {
-        return snapshots.installer().neededIndex() > 0
-                ? snapshots.installer().neededIndex()
-                : probeIndex;
+        return installer.neededIndex() > 0 ? installer.neededIndex() : probeIndex;
     }
 
     void update(long now) {
@@ -123,8 +117,8 @@ final class SnapshotRequester {
         Snapshot offer = response.offer();
         promised = offer != null || response.preparing();
         offered = offer != null;
-        if (offer != null && snapshots.installer().neededIndex() > 0 && mayDownload(offer, term)) {
-            snapshots.installer().fetch(new Output.FetchSnapshot(from, offer));
+        if (offer != null && installer.neededIndex() > 0 && mayDownload(offer, term)) {
+            installer.fetch(new Output.FetchSnapshot(from, offer));
         } else if (promised && ++waits > waitsMax) {
             waitsMax *= 2;
             promised = false;
@@ -134,7 +128,7 @@ final class SnapshotRequester {
 
     private boolean mayDownload(Snapshot offer, long senderTerm) {
         long index = offer.lastIncludedIndex();
-        return index >= snapshots.installer().neededIndex()
+        return index >= installer.neededIndex()
                 && protocol.mayDownload(offer, senderTerm, journal.mayTrustUpTo(index));
     }
 }

@@ -1,7 +1,6 @@
 /**
  * Repairs damaged entries and a lost or damaged state from peers, on the Raft thread. Start at
- * {@code RepairCoordinator}. The rules of log repair are in {@code protocol}, and the messages in
- * {@code wire}.
+ * {@code RepairCoordinator}. The rules are in {@code protocol}, and the messages in {@code wire}.
  */
 @NullMarked
 package io.jangada.node.internal.repair;

@@ -10,12 +10,10 @@ public sealed interface ProgressMessage {
 
     record Request(long term, long sequence) implements ProgressMessage {}
 
-    sealed interface Response extends ProgressMessage {}
-
     /** {@code behind} is whether the sender applies too slowly to lead. */
     record Report(long term, long sequence, long appliedIndex, boolean behind)
-            implements Response {}
+            implements ProgressMessage {}
 
     /** The sender runs release 0.5.0 or older, which reports no progress. */
-    record Unsupported(long term, long sequence) implements Response {}
+    record Unsupported(long term, long sequence) implements ProgressMessage {}
 }

@@ -3,8 +3,14 @@ package io.jangada.node.internal.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Observer;
+import io.jangada.node.TransferOutcome;
 import io.jangada.node.boot.LogPosition;
+import io.jangada.node.internal.protocol.StateReplacement.Source;
+import io.jangada.node.internal.protocol.StateReplacement.Stage;
+import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.internal.wire.ProgressMessage;
+import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.internal.wire.RepairMessage.Availability;
 import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
 import io.jangada.node.internal.wire.RepairMessage.EntryResponse;
@@ -15,6 +21,7 @@ import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.Probes;
+import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Sizes;
@@ -25,13 +32,18 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Steps a follower. Every step is also made on a copy, which must behave alike. */
+/** Steps a member. Every step is also made on a copy, which must behave alike. */
 class ProtocolTest {
     private static final long MILLI = 1_000_000;
     private static final ServerId SELF = new ServerId(1);
     private static final ServerId LEADER = new ServerId(2);
     private static final ServerId OTHER = new ServerId(3);
 
+    private static final ProtocolSettings SETTINGS =
+            ProtocolSettings.shipped(
+                    Settings.of(100, 1000), (min, max) -> min, Probes.NONE, Observer.NONE);
+
+    private long lastMillis;
     private Protocol protocol = follower();
     private Admission admission = Admission.ACCEPTED;
 
@@ -39,24 +51,16 @@ class ProtocolTest {
         Entries log = Entries.of(1, 1, Sizes.of(30, 30));
         return Protocol.start(
                 Start.of(SELF, Members.of(SELF, LEADER, OTHER), new HardState(1, null), log, 3, 0),
-                ProtocolSettings.shipped(
-                        Settings.of(100, 1000), (min, max) -> min, Probes.NONE, Observer.NONE));
+                SETTINGS);
     }
 
     private List<ProtocolOutput> step(long millis, ProtocolInput input) {
-        Facts facts =
-                new Facts(
-                        millis * MILLI,
-                        admission,
-                        false,
-                        false,
-                        false,
-                        Long.MAX_VALUE,
-                        Facts.Machine.USABLE,
-                        false,
-                        0,
-                        0);
-        Protocol copy = protocol.copy();
+        Facts facts = Facts.healthy(millis * MILLI, admission, 0);
+        Protocol copy = Protocol.decode(protocol.core().copy(), protocol.encodeRules(), SETTINGS);
+        copy.step(
+                Facts.healthy(lastMillis * MILLI, admission, 0),
+                new ProtocolInput.Started(List.of()));
+        lastMillis = millis;
         List<ProtocolOutput> outputs = protocol.step(facts, input);
         assertThat(copy.step(facts, input)).isEqualTo(outputs);
         assertThat(copy.encodeRules()).isEqualTo(protocol.encodeRules());
@@ -97,6 +101,7 @@ class ProtocolTest {
         loseLeader(5000, false);
         Bytes early = protocol.encodeRules();
         protocol = follower();
+        lastMillis = 0;
         loseLeader(9000, false);
         assertThat(protocol.encodeRules()).isEqualTo(early);
     }
@@ -123,5 +128,80 @@ class ProtocolTest {
         step(0, poll);
         assertThat(step(9999, poll)).noneMatch(ProtocolOutput.GiveUp.class::isInstance);
         assertThat(step(10_000, poll)).anyMatch(ProtocolOutput.GiveUp.class::isInstance);
+    }
+
+    private void receive(Message message) {
+        step(0, new ProtocolInput.Received(OTHER, new PeerMessage.Core(message, List.of())));
+    }
+
+    private void lead() {
+        step(0, new ProtocolInput.Core(new Input.ElectionElapsed()));
+        receive(new Message.PreVoteReply(2, true));
+        step(0, new ProtocolInput.Core(new Input.HardStatePersisted(new HardState(2, SELF))));
+        receive(new Message.RequestVoteReply(2, true));
+        step(0, new ProtocolInput.Core(new Input.LogPersisted(1)));
+        receive(new Message.AppendAccepted(2, 3));
+    }
+
+    /** Answers the request to {@code OTHER} among {@code outputs}. */
+    private List<ProtocolOutput> report(long millis, List<ProtocolOutput> outputs, long applied) {
+        for (ProtocolOutput output : outputs) {
+            if (output instanceof ProtocolOutput.Send(var to, PeerMessage.Progress(var request))
+                    && to.equals(OTHER)) {
+                var report = new ProgressMessage.Report(2, request.sequence(), applied, false);
+                return step(
+                        millis,
+                        new ProtocolInput.Received(OTHER, new PeerMessage.Progress(report)));
+            }
+        }
+        throw new AssertionError("no request in " + outputs);
+    }
+
+    @Test
+    void refusesATransferToAVoterThatDoesNotApply() {
+        lead();
+        ProtocolInput tick = new ProtocolInput.FitnessReviewed(false, false, false);
+        var refusal =
+                new ProtocolOutput.TransferAnswered(
+                        7, new TransferOutcome.Refused(Refusal.NOT_CAUGHT_UP));
+        assertThat(report(20, step(10, new ProtocolInput.Transfer(7, OTHER)), 2)).isEmpty();
+        assertThat(step(1009, tick)).doesNotContain(refusal);
+        assertThat(step(1010, tick)).contains(refusal);
+    }
+
+    @Test
+    void unfitLeaderHandsOverOnceAVoterHasApplied() {
+        lead();
+        ProtocolInput tick = new ProtocolInput.FitnessReviewed(true, false, false);
+        assertThat(report(20, step(10, tick), 2)).isEmpty();
+        assertThat(report(40, step(30, tick), 3))
+                .contains(
+                        new ProtocolOutput.Send(
+                                OTHER, new PeerMessage.Core(new Message.TimeoutNow(2), List.of())));
+    }
+
+    private Stage reviewState(long millis, Source source) {
+        var peers = new ProtocolInput.RepairPolled(List.of(OTHER), new TreeSet<>(), false);
+        var review =
+                new ProtocolInput.StateReviewed(
+                        true, false, false, false, 0, peers, source, 0, false);
+        return ((ProtocolOutput.ReplaceState) step(millis, review).getLast()).stage();
+    }
+
+    @Test
+    void damagedLeaderStopsApplyingOnlyInItsTurnAndWithASource() {
+        lead();
+        step(
+                0,
+                new ProtocolInput.Received(
+                        OTHER, new PeerMessage.Repair(2, new RepairMessage.TurnRequest())));
+        for (long millis = 0; millis <= 3000; millis += 500) {
+            assertThat(reviewState(millis, Source.NONE)).isEqualTo(Stage.AWAITING_TURN);
+        }
+        assertThat(reviewState(3500, Source.NONE)).isEqualTo(Stage.SEEKING_SOURCE);
+        assertThat(reviewState(3600, Source.PREPARING)).isEqualTo(Stage.SEEKING_SOURCE);
+        assertThat(reviewState(4000, Source.VERIFIED)).isEqualTo(Stage.DRAINING);
+        assertThat(reviewState(6999, Source.VERIFIED)).isEqualTo(Stage.DRAINING);
+        assertThat(reviewState(7000, Source.VERIFIED)).isEqualTo(Stage.DOWNLOADING);
     }
 }

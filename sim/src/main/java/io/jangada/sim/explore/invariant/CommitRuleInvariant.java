@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * transition and the cluster state that results from it.
  */
 public final class CommitRuleInvariant {
-    public static final String NAME = "I8";
 
     private CommitRuleInvariant() {}
 

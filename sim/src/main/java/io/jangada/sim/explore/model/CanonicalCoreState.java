@@ -5,9 +5,12 @@ import io.jangada.raft.Standing;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
@@ -32,7 +35,6 @@ final class CanonicalCoreState {
     long term;
     int vote;
     Standing role = Standing.FOLLOWER;
-    int leader;
     long nextReadToken;
 
     /** The configuration in effect. */
@@ -72,7 +74,7 @@ final class CanonicalCoreState {
         copyServerId();
         copyVarint();
         copyWithheldMessages();
-        output.writeBytes(input, position, input.length);
+        output.writeBytes(Arrays.copyOfRange(input, position, input.length));
         bytes = output.drain();
     }
 
@@ -90,9 +92,11 @@ final class CanonicalCoreState {
         return value;
     }
 
+    /** An id has eight bytes, of which the model uses only the last. */
     private int copyServerId() {
-        int name = names[(int) readFixed64()];
-        writeFixed64(name);
+        copyVarints(Long.BYTES - 1);
+        int name = names[input[position++]];
+        output.writeByte(name);
         return name;
     }
 
@@ -104,20 +108,6 @@ final class CanonicalCoreState {
             if (octet >= 0) {
                 return value;
             }
-        }
-    }
-
-    private long readFixed64() {
-        long value = 0;
-        for (int i = 0; i < 8; i++) {
-            value = value << 8 | (input[position++] & 0xFF);
-        }
-        return value;
-    }
-
-    private void writeFixed64(long value) {
-        for (int shift = 56; shift >= 0; shift -= 8) {
-            output.writeByte((int) (value >>> shift));
         }
     }
 
@@ -136,9 +126,8 @@ final class CanonicalCoreState {
     private int copyServerSet() {
         int set = 0;
         for (long count = copyVarint(); count > 0; count--) {
-            int server = (int) readFixed64();
-            writeFixed64(server);
-            set |= 1 << server;
+            copyVarints(Long.BYTES - 1);
+            set |= 1 << copyByte();
         }
         return set;
     }
@@ -158,10 +147,7 @@ final class CanonicalCoreState {
         SortedMap<Integer, ModelMembers> configurations = copyConfigurations();
         List<Long> terms = new ArrayList<>();
         for (long count = copyVarint(); count > 0; count = copyVarint()) {
-            long each = copyVarint();
-            for (long i = 0; i < count; i++) {
-                terms.add(each);
-            }
+            terms.addAll(Collections.nCopies((int) count, copyVarint()));
         }
         copyVarint();
         log = new long[terms.size()];
@@ -180,11 +166,7 @@ final class CanonicalCoreState {
         long pending = readVarint();
         output.writeVarint(pending);
         output.writeVarint(pending);
-        for (long i = 0; i < pending; i++) {
-            copyVarint();
-        }
-        copyVarint();
-        copyVarint();
+        copyVarints(pending + 2);
     }
 
     private void copyRole() {
@@ -196,7 +178,7 @@ final class CanonicalCoreState {
     }
 
     private void copyFollower() {
-        leader = copyServerId();
+        copyServerId();
         copyVarint();
         copyVarint();
         for (long questions = copyVarint(); questions > 0; questions--) {
@@ -226,7 +208,6 @@ final class CanonicalCoreState {
 
     private void copyLeader() {
         role = Standing.LEADER;
-        leader = self;
         byte[][] peers = new byte[servers + 1][];
         for (int server : memberIds()) {
             int start = position;
@@ -260,66 +241,34 @@ final class CanonicalCoreState {
     }
 
     private void skipProgress() {
-        readVarint();
-        readVarint();
+        skipVarints(2);
         position += 3;
         skipVarints(4);
         position += 1;
-        for (long window = readVarint(); window > 0; window--) {
-            readVarint();
-            readVarint();
-        }
-    }
-
-    private record WithheldMessage(Bytes requiredHardState, Bytes envelope)
-            implements Comparable<WithheldMessage> {
-        @Override
-        public int compareTo(WithheldMessage other) {
-            return envelope.compareTo(other.envelope);
-        }
-    }
-
-    private void copyWithheldMessages() {
-        VarintBuffer before = new VarintBuffer();
-        before.writeBytes(output.drain());
-        List<WithheldMessage> all = new ArrayList<>();
-        for (long count = readVarint(); count > 0; count--) {
-            copyVarint();
-            copyServerId();
-            Bytes requiredHardState = Bytes.owned(output.drain());
-            copyServerId();
-            copyMessage();
-            all.add(new WithheldMessage(requiredHardState, Bytes.owned(output.drain())));
-        }
-        List<WithheldMessage> normal = canonicalOrder(all);
-        output.writeBytes(before.drain());
-        output.writeVarint(normal.size());
-        for (WithheldMessage each : normal) {
-            output.writeBytes(each.requiredHardState.toArray());
-            output.writeBytes(each.envelope.toArray());
-        }
+        skipVarints(2 * readVarint());
     }
 
     /** Sorts and deduplicates each run of messages that wait for the same hard state. */
-    private static List<WithheldMessage> canonicalOrder(List<WithheldMessage> all) {
-        List<WithheldMessage> normal = new ArrayList<>();
-        int start = 0;
-        while (start < all.size()) {
-            int end = start;
-            while (end < all.size()
-                    && all.get(end).requiredHardState.equals(all.get(start).requiredHardState)) {
-                end++;
+    private void copyWithheldMessages() {
+        byte[] before = output.drain();
+        List<NavigableSet<Bytes>> runs = new ArrayList<>();
+        byte[] previous = {};
+        for (long count = readVarint(); count > 0; count--) {
+            copyVarint();
+            copyServerId();
+            byte[] hardState = output.drain();
+            if (!Arrays.equals(hardState, previous)) {
+                runs.add(new TreeSet<>());
+                previous = hardState;
             }
-            List<WithheldMessage> run = new ArrayList<>(all.subList(start, end));
-            run.sort(null);
-            for (int i = 0; i < run.size(); i++) {
-                if (i == 0 || run.get(i).compareTo(run.get(i - 1)) != 0) {
-                    normal.add(run.get(i));
-                }
-            }
-            start = end;
+            output.writeBytes(hardState);
+            copyServerId();
+            copyMessage();
+            runs.getLast().add(Bytes.owned(output.drain()));
         }
-        return normal;
+        output.writeBytes(before);
+        output.writeVarint(runs.stream().mapToInt(NavigableSet::size).sum());
+        runs.forEach(run -> run.forEach(message -> output.writeBytes(message.toArray())));
     }
 
     /** A leader's hard state is durable, so no withheld message has entries or a snapshot. */

@@ -1,5 +1,7 @@
 package io.jangada.sim.explore.model;
 
+import java.util.Arrays;
+
 /**
  * An unpacked state of the whole model, which the invariants check: all servers and the history.
  *
@@ -13,12 +15,12 @@ public record ClusterModelState(ServerState[] servers, HistoryVariables history)
 
     /**
      * Returns the bit set of the disks whose log starts with the first {@code count} entries of
-     * {@code log}.
+     * {@code log}. A wiped disk counts, as one that has failed with its entries.
      */
     public int disksWith(long[] log, int count) {
         int disks = 0;
         for (int server = 1; server < servers.length; server++) {
-            if (isPrefix(log, count, servers[server].disk.log())) {
+            if (servers[server].wasWiped() || isPrefix(log, count, servers[server].disk.log())) {
                 disks |= 1 << server;
             }
         }
@@ -27,14 +29,7 @@ public record ClusterModelState(ServerState[] servers, HistoryVariables history)
 
     /** Whether {@code whole} begins with the first {@code count} entries of {@code log}. */
     public static boolean isPrefix(long[] log, int count, long[] whole) {
-        if (count > whole.length || count > log.length) {
-            return false;
-        }
-        for (int i = 0; i < count; i++) {
-            if (log[i] != whole[i]) {
-                return false;
-            }
-        }
-        return true;
+        return count <= Math.min(log.length, whole.length)
+                && Arrays.equals(log, 0, count, whole, 0, count);
     }
 }

@@ -9,39 +9,21 @@ import java.util.Arrays;
  * entry that was ever committed. It holds only what the invariants need, so that it distinguishes
  * few states. A server's votes in terms below its durable term are dropped, because it cannot vote
  * in them unless its term decreases.
+ *
+ * @param leaders for each term, the servers that led it, as a bit set
+ * @param votes for each server and term, the candidates that it voted for, as a bit set
+ * @param committed the committed log
+ * @param committedIn for each committed index, the earliest term whose leader had committed it
+ * @param conflictIndex an index at which two different entries were committed, or 0
  */
-public final class HistoryVariables {
-    private final int terms;
-
-    /** For each term, the servers that led it, as a bit set. */
-    private final int[] leaders;
-
-    /** For each server and term, the candidates that it voted for, as a bit set. */
-    private final int[][] votes;
-
-    /** The committed log. */
-    public final long[] committed;
-
-    /** For each committed index, the earliest term whose leader had committed it. */
-    public final long[] committedIn;
-
-    /** An index at which two different entries were committed, or 0. */
-    public final int conflictIndex;
-
-    private HistoryVariables(
-            int terms,
-            int[] leaders,
-            int[][] votes,
-            long[] committed,
-            long[] committedIn,
-            int conflictIndex) {
-        this.terms = terms;
-        this.leaders = leaders;
-        this.votes = votes;
-        this.committed = committed;
-        this.committedIn = committedIn;
-        this.conflictIndex = conflictIndex;
-    }
+@SuppressWarnings("ArrayRecordComponent")
+public record HistoryVariables(
+        int terms,
+        int[] leaders,
+        int[][] votes,
+        long[] committed,
+        long[] committedIn,
+        int conflictIndex) {
 
     public static HistoryVariables empty(int servers, int terms) {
         return new HistoryVariables(
@@ -51,22 +33,6 @@ public final class HistoryVariables {
                 PackedEntry.NONE,
                 PackedEntry.NONE,
                 0);
-    }
-
-    public int leaders(int term) {
-        return leaders[term];
-    }
-
-    public int votes(int server, int term) {
-        return votes[server][term];
-    }
-
-    public int terms() {
-        return terms;
-    }
-
-    public int servers() {
-        return votes.length - 1;
     }
 
     /** Returns the candidate for which this message implies a vote, or 0. */
@@ -157,13 +123,9 @@ public final class HistoryVariables {
 
     public byte[] key() {
         VarintBuffer key = new VarintBuffer();
-        for (int set : leaders) {
-            key.writeVarint(set);
-        }
+        Arrays.stream(leaders).forEach(key::writeVarint);
         for (int[] each : votes) {
-            for (int set : each) {
-                key.writeVarint(set);
-            }
+            Arrays.stream(each).forEach(key::writeVarint);
         }
         key.writeVarints(committed);
         key.writeVarints(committedIn);

@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The state from which the search begins. A model of replication begins with empty disks. For every
- * other feature, one fixed run first elects server 1 and commits its no-op, so that the bounds are
- * spent on the feature.
+ * The state from which the search begins. A model of replication or founding begins with empty
+ * disks. For every other feature, one fixed run first elects server 1 and commits its no-op, so
+ * that the bounds are spent on the feature.
  */
 public final class InitialState {
     public static final int LEADER = 1;
@@ -39,7 +39,7 @@ public final class InitialState {
         }
         ServerState empty = servers[bounds.servers()];
         switch (bounds.feature()) {
-            case REPLICATION -> {}
+            case REPLICATION, FOUNDING -> {}
             case MEMBERSHIP, READ, FAILOVER, REPAIR -> elect();
             case SNAPSHOT -> electAndLag();
             case READMISSION -> {

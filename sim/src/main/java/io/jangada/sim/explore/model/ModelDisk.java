@@ -42,12 +42,7 @@ public record ModelDisk(long term, int vote, long[] log, long[] snapshot, List<W
     }
 
     public boolean canSave() {
-        for (Write each : pending) {
-            if (each instanceof Write.Vote) {
-                return true;
-            }
-        }
-        return false;
+        return pending.stream().anyMatch(Write.Vote.class::isInstance);
     }
 
     /** Returns whether the oldest pending append may become durable now. */
@@ -155,12 +150,7 @@ public record ModelDisk(long term, int vote, long[] log, long[] snapshot, List<W
 
     @Override
     public String toString() {
-        return "term "
-                + term
-                + " vote "
-                + vote
-                + " log "
-                + PackedEntry.format(log)
+        return "term %d vote %d log %s".formatted(term, vote, PackedEntry.format(log))
                 + (snapshot.length == 0 ? "" : " snapshot " + snapshot.length);
     }
 }

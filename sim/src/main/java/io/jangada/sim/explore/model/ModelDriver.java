@@ -1,13 +1,14 @@
 package io.jangada.sim.explore.model;
 
 import io.jangada.node.Observer;
-import io.jangada.node.internal.protocol.Admission;
+import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.protocol.Facts;
 import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.protocol.ProtocolOutput;
 import io.jangada.node.internal.protocol.ProtocolSettings;
 import io.jangada.node.internal.protocol.RuleTimer;
+import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.raft.Bytes;
@@ -75,6 +76,7 @@ public final class ModelDriver {
     private long appliedIndex;
     private @Nullable ModelMessage received;
     private @Nullable ModelMessage download;
+    private @Nullable ModelHandshake handshake;
 
     /** A canonical state numbers its pending writes from 1. */
     private long durableWrites;
@@ -108,6 +110,7 @@ public final class ModelDriver {
         disk = before.disk;
         appliedIndex = before.applied;
         download = before.memory().download();
+        handshake = before.memory().handshake();
         Raft core =
                 Raft.decode(
                         Bytes.owned(before.memory().core().bytes), SETTINGS, SHORTEST, probes::add);
@@ -115,7 +118,16 @@ public final class ModelDriver {
     }
 
     static ServerState startEmpty(ModelBounds bounds, Reductions reductions, int self) {
-        return new ModelDriver(bounds, reductions, self, ModelDisk.EMPTY, 0).finish();
+        return onEmptyDisk(bounds, reductions, self, 1).finish();
+    }
+
+    private static ModelDriver onEmptyDisk(
+            ModelBounds bounds, Reductions reductions, int self, int incarnation) {
+        ModelDriver driver = new ModelDriver(bounds, reductions, self, ModelDisk.EMPTY, 0);
+        if (bounds.feature() == ModelFeature.FOUNDING) {
+            driver.handshake = ModelHandshake.boot(self, incarnation, null, true);
+        }
+        return driver;
     }
 
     /** Applies an event; {@code received} is the message of a delivery. */
@@ -128,7 +140,14 @@ public final class ModelDriver {
                 ModelDisk left = before.disk.crashOutcomes().get(argument).disk();
                 // A real member draws its first token at random, so that it reuses none.
                 long readToken = before.memory().core().nextReadToken;
-                return new ModelDriver(before.bounds, reductions, before.self, left, readToken)
+                ModelDriver driver =
+                        new ModelDriver(before.bounds, reductions, before.self, left, readToken);
+                ModelHandshake old = before.memory().handshake();
+                driver.handshake = old == null ? null : old.restart();
+                return driver.transitionFrom(before, true);
+            }
+            if (kind == MoveKind.WIPE) {
+                return onEmptyDisk(before.bounds, reductions, before.self, argument)
                         .transitionFrom(before, true);
             }
             ModelDriver driver = new ModelDriver(before, reductions);
@@ -136,14 +155,20 @@ public final class ModelDriver {
             driver.run(before, kind, argument);
             return driver.transitionFrom(before, false);
         } catch (RuntimeException | Malformed refused) {
-            return new ServerTransition(
-                    before, before, false, List.of(), String.valueOf(refused.getMessage()));
+            String why = String.valueOf(refused.getMessage());
+            return new ServerTransition(before, before, false, List.of(), List.of(), Set.of(), why);
         }
     }
 
     private void run(ServerState before, MoveKind kind, int argument) {
         switch (kind) {
-            case DELIVER -> receive(Objects.requireNonNull(received));
+            case DELIVER -> {
+                if (isConnected(Objects.requireNonNull(received).from())) {
+                    receive(received);
+                }
+            }
+            case HELLO, ACCEPTED, REFUSED, GIVE_UP ->
+                    handshake = before.handshake().after(kind, argument);
             case LOST -> step(new ProtocolInput.ConnectionClosed(new ServerId(argument)));
             case ELAPSE -> {
                 endStickiness();
@@ -187,7 +212,7 @@ public final class ModelDriver {
                             new ProtocolInput.DamageFound(
                                     appliedIndex + 1, appliedIndex + 1, "in the model"));
             case RETRY -> expire(RuleTimer.REPAIR_RETRY);
-            case CRASH, DROP, DUPLICATE ->
+            case CRASH, WIPE, DROP, DUPLICATE ->
                     throw new IllegalArgumentException("a running server has no event " + kind);
         }
     }
@@ -244,27 +269,24 @@ public final class ModelDriver {
     private void step(ProtocolInput input) {
         for (ProtocolInput next = input; next != null; next = followUps.poll()) {
             protocol.step(facts(), next).forEach(this::execute);
+            if (handshake != null && core().status().lastLogIndex() > 0) {
+                handshake = handshake.withLog();
+            }
         }
     }
 
     private Facts facts() {
-        if (bounds.isReadmitted(self)) {
-            return Facts.healthy(
-                    0, new Admission(false, InitialState.MISSED, Admission.Founding.OPEN));
-        }
-        return isDamaged()
-                ? new Facts(
-                        0,
-                        Admission.ACCEPTED,
+
+        Admission admission =
+                new Admission(
                         false,
-                        false,
-                        false,
-                        Long.MAX_VALUE,
-                        Facts.Machine.USABLE,
-                        false,
-                        appliedIndex,
-                        appliedIndex)
-                : Facts.healthy(0);
+                        bounds.isReadmitted(self) ? InitialState.MISSED : LogPosition.START,
+                        handshake == null ? Admission.Founding.OPEN : handshake.rules().verdict());
+        return Facts.healthy(0, admission, isDamaged() ? appliedIndex : Long.MAX_VALUE);
+    }
+
+    private boolean isConnected(long peer) {
+        return handshake == null || handshake.isAcceptedBy(peer);
     }
 
     /** The damaged entry is the next one to apply. */
@@ -333,7 +355,8 @@ public final class ModelDriver {
         Message message = body instanceof PeerMessage.Core core ? core.message() : null;
         if (message instanceof Message.AppendEntries append && isUnreadable(append.entries())) {
             followUps.add(new ProtocolInput.Core(new Input.Lost(to)));
-        } else if (!(reductions.promises() && message instanceof Message.PreVote)) {
+        } else if (isConnected(to.value())
+                && !(reductions.promises() && message instanceof Message.PreVote)) {
             List<Long> content =
                     message instanceof Message.InstallSnapshot offer
                             ? Arrays.stream(contentOf(offer.snapshot())).boxed().toList()
@@ -358,6 +381,9 @@ public final class ModelDriver {
         }
         if (after.isReadmitted() && after.vote != 0) {
             probes.add("readmitted-server-votes");
+        }
+        if (handshake != null && handshake.rules().isObjectedTo()) {
+            probes.add("wiped-founder-refused");
         }
         probes.retainAll(bounds.feature().goals());
         return new ServerTransition(
@@ -392,7 +418,8 @@ public final class ModelDriver {
         CanonicalCoreState core = new CanonicalCoreState(core().encode().toArray(), identity);
         return new ServerState(
                 bounds,
-                new ServerState.Memory(core, protocol.encodeRules(), download, isDamaged()),
+                new ServerState.Memory(
+                        core, protocol.encodeRules(), download, isDamaged(), handshake),
                 disk);
     }
 

@@ -5,8 +5,8 @@ import java.util.Locale;
 
 /**
  * The part of the protocol that a model exercises. Each feature has a model of its own, because all
- * of them together have too many states. All but {@link #REPLICATION} have three servers and begin
- * with an elected leader; see {@link InitialState}.
+ * of them together have too many states. All but {@link #REPLICATION} have three servers, and apart
+ * from {@link #FOUNDING} begin with an elected leader; see {@link InitialState}.
  */
 public enum ModelFeature {
     /** Elections and log replication, from empty disks. */
@@ -31,7 +31,9 @@ public enum ModelFeature {
     READMISSION("readmitted-server-votes"),
 
     /** A running server finds an entry damaged that it has not applied, and asks for a copy. */
-    REPAIR("entry-repaired", "entry-discarded");
+    REPAIR("entry-repaired", "entry-discarded"),
+    /** Empty founders exchange hellos and elect a leader, and one of them loses its disk. */
+    FOUNDING("leader-elected", "wiped-founder-refused");
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
     private final List<String> goals;

@@ -48,7 +48,17 @@ public enum MoveKind {
     /** A server finds the first entry that it has not applied damaged. */
     DAMAGE,
     /** It asks its peers for a copy again. */
-    RETRY;
+    RETRY,
+    /** A founder judges the hello of another. */
+    HELLO,
+    /** The caller learns that it is accepted. */
+    ACCEPTED,
+    /** The caller learns that it is known with another directory. */
+    REFUSED,
+    /** A founder stops waiting for one that it cannot reach. */
+    GIVE_UP,
+    /** A founder restarts on an empty disk. */
+    WIPE;
 
     private static final MoveKind[] KINDS = values();
 
@@ -74,7 +84,7 @@ public enum MoveKind {
     public boolean isExpected(ModelBounds bounds, Reductions reductions) {
         boolean alone = bounds.servers() == 1;
         ModelFeature feature = bounds.feature();
-        boolean fromEmpty = feature == ModelFeature.REPLICATION;
+        boolean fromEmpty = feature == ModelFeature.REPLICATION || feature == ModelFeature.FOUNDING;
         boolean reelects = bounds.terms() > 1 && feature.hasElectionTimeouts();
         return switch (this) {
             // A sole voter campaigns as soon as it starts.
@@ -94,6 +104,7 @@ public enum MoveKind {
             case CHANGE -> feature == ModelFeature.MEMBERSHIP;
             case COMPACT, INSTALL -> feature == ModelFeature.SNAPSHOT;
             case READ -> feature.hasReads();
+            case HELLO, ACCEPTED, REFUSED, GIVE_UP, WIPE -> feature == ModelFeature.FOUNDING;
             case DAMAGE -> feature == ModelFeature.REPAIR;
             case RETRY -> feature == ModelFeature.REPAIR && bounds.requests() > 1;
             case LEASE_READ, CLOSE, FAILOVER -> feature == ModelFeature.FAILOVER;

@@ -6,8 +6,10 @@ import io.jangada.raft.Sizes;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Packs a log entry into one long: its term, its configuration if it has one, and its payload size.
@@ -86,10 +88,8 @@ public final class PackedEntry {
     }
 
     public static String format(long[] log) {
-        StringBuilder text = new StringBuilder();
-        for (long entry : log) {
-            text.append(' ').append(format(entry));
-        }
-        return "[" + text.toString().trim() + "]";
+        return Arrays.stream(log)
+                .mapToObj(PackedEntry::format)
+                .collect(Collectors.joining(" ", "[", "]"));
     }
 }

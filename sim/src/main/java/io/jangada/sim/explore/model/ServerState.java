@@ -1,5 +1,7 @@
 package io.jangada.sim.explore.model;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Standing;
 
@@ -37,12 +39,14 @@ public final class ServerState {
      * @param rules the encoded state of the protocol's rules around the core
      * @param download the offer of the snapshot that is being downloaded
      * @param damaged whether {@code rules} knows of a damaged entry
+     * @param handshake null except in a model of founding; a power cut keeps what it has stored
      */
     record Memory(
             CanonicalCoreState core,
             Bytes rules,
             @Nullable ModelMessage download,
-            boolean damaged) {}
+            boolean damaged,
+            @Nullable ModelHandshake handshake) {}
 
     ServerState(ModelBounds bounds, Memory memory, ModelDisk disk) {
         CanonicalCoreState core = memory.core();
@@ -102,6 +106,14 @@ public final class ServerState {
         return bounds.isReadmitted(self);
     }
 
+    public ModelHandshake handshake() {
+        return Objects.requireNonNull(memory().handshake());
+    }
+
+    public boolean wasWiped() {
+        return bounds.feature() == ModelFeature.FOUNDING && handshake().incarnation() > 1;
+    }
+
     public boolean isDamaged() {
         return memory().damaged();
     }
@@ -130,7 +142,7 @@ public final class ServerState {
     public ServerState renamed(int[] names) {
         CanonicalCoreState core = new CanonicalCoreState(memory().core().bytes, names);
         return new ServerState(
-                bounds, new Memory(core, memory().rules(), null, false), disk.renamed(names));
+                bounds, new Memory(core, memory().rules(), null, false, null), disk.renamed(names));
     }
 
     public byte[] key() {
@@ -139,6 +151,8 @@ public final class ServerState {
         key.writeSized(memory().core().bytes);
         key.writeSized(memory().rules().toArray());
         key.writeSized(download == null ? new byte[0] : download.key());
+        key.writeSized(
+                memory().handshake() == null ? new byte[0] : handshake().key().getBytes(UTF_8));
         disk.encodeTo(key);
         return key.drain();
     }

@@ -24,14 +24,6 @@ public record ServerTransition(
         List<Output.ReadReady> reads,
         Set<String> probes,
         @Nullable String failure) {
-    public ServerTransition(
-            ServerState before,
-            ServerState after,
-            boolean restarted,
-            List<ModelMessage> sent,
-            @Nullable String failure) {
-        this(before, after, restarted, sent, List.of(), Set.of(), failure);
-    }
 
     public boolean advancesCommit() {
         return after.commit > commitBefore();

@@ -5,23 +5,24 @@ import java.util.Arrays;
 /**
  * A growable byte buffer that writes varints as the core does: seven bits at a time, lowest first.
  */
-final class VarintBuffer {
+public final class VarintBuffer {
     private byte[] array = new byte[256];
     private int size;
 
     void writeByte(int value) {
-        ensureCapacity(1);
+        if (size == array.length) {
+            array = Arrays.copyOf(array, 2 * size);
+        }
         array[size++] = (byte) value;
     }
 
-    void writeVarint(long value) {
-        ensureCapacity(10);
+    public void writeVarint(long value) {
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
-            array[size++] = (byte) (rest | 0x80);
+            writeByte((int) rest | 0x80);
             rest >>>= 7;
         }
-        array[size++] = (byte) rest;
+        writeByte((int) rest);
     }
 
     void writeVarints(long[] values) {
@@ -31,14 +32,10 @@ final class VarintBuffer {
         }
     }
 
-    void writeBytes(byte[] from, int start, int end) {
-        ensureCapacity(end - start);
-        System.arraycopy(from, start, array, size, end - start);
-        size += end - start;
-    }
-
     void writeBytes(byte[] from) {
-        writeBytes(from, 0, from.length);
+        for (byte each : from) {
+            writeByte(each);
+        }
     }
 
     void writeSized(byte[] from) {
@@ -46,15 +43,9 @@ final class VarintBuffer {
         writeBytes(from);
     }
 
-    byte[] drain() {
+    public byte[] drain() {
         byte[] taken = Arrays.copyOf(array, size);
         size = 0;
         return taken;
-    }
-
-    private void ensureCapacity(int more) {
-        if (size + more > array.length) {
-            array = Arrays.copyOf(array, Math.max(2 * array.length, size + more));
-        }
     }
 }

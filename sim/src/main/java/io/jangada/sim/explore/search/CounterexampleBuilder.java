@@ -10,7 +10,6 @@ import io.jangada.sim.explore.model.ModelDisk;
 import io.jangada.sim.explore.model.ModelFeature;
 import io.jangada.sim.explore.model.ModelMessage;
 import io.jangada.sim.explore.model.MoveKind;
-import io.jangada.sim.explore.model.Reductions;
 import io.jangada.sim.explore.model.ServerState;
 import io.jangada.sim.script.ScriptStep;
 import io.jangada.sim.script.StepScript;
@@ -27,7 +26,6 @@ final class CounterexampleBuilder {
     private final MoveGenerator moves;
     private final ServerTransitions servers;
     private final SymmetryReduction symmetry;
-    private final Reductions reductions;
     private final ModelBounds bounds;
     private final PackedState state;
     private final List<String> events = new ArrayList<>();
@@ -36,19 +34,13 @@ final class CounterexampleBuilder {
     /** The original id of each server, by its current id. */
     private int[] names;
 
-    CounterexampleBuilder(
-            MoveGenerator moves,
-            ServerTransitions servers,
-            SymmetryReduction symmetry,
-            ModelBounds bounds,
-            Reductions reductions) {
-        this.bounds = bounds;
-        this.moves = moves;
+    CounterexampleBuilder(ServerTransitions servers) {
         this.servers = servers;
-        this.symmetry = symmetry;
-        this.reductions = reductions;
-        state = new PackedState(bounds.servers());
-        names = IdPermutations.identityOnly(bounds.servers()).getFirst().clone();
+        moves = new MoveGenerator(servers);
+        symmetry = new SymmetryReduction(servers);
+        bounds = servers.bounds;
+        state = moves.initial();
+        names = servers.renamings.getFirst();
     }
 
     /**
@@ -56,7 +48,6 @@ final class CounterexampleBuilder {
      * events.
      */
     void replay(int[] path, int last, List<RecoveryCheck.Event> recovery) {
-        state.set(moves.initial());
         symmetry.normalize(state);
         for (int ordinal : path) {
             replayMove(ordinal);
@@ -83,7 +74,7 @@ final class CounterexampleBuilder {
                     state.set(next);
                     return false;
                 });
-        int[] renaming = symmetry.names(symmetry.normalize(state));
+        int[] renaming = symmetry.normalize(state);
         int[] renamed = new int[names.length];
         for (int server = 1; server < names.length; server++) {
             renamed[renaming[server]] = names[server];
@@ -118,12 +109,9 @@ final class CounterexampleBuilder {
         if (bounds.feature() == ModelFeature.REPLICATION) {
             steps.add(scriptStep(id(server), servers.states.value(local), kind, argument));
         } else {
-            events.add(
-                    kind
-                            + " "
-                            + (kind == MoveKind.DELIVER
-                                    ? servers.messages.value(argument)
-                                    : "at " + server));
+            Object what =
+                    kind == MoveKind.DELIVER ? servers.messages.value(argument) : "at " + server;
+            events.add(kind + " " + what);
             events.add("    " + servers.states.value(servers.effect(local, event).next()));
         }
     }
@@ -132,13 +120,15 @@ final class CounterexampleBuilder {
         return switch (kind) {
             case DELIVER -> {
                 ModelMessage envelope = servers.messages.value(argument);
-                if (isVoteRequest(envelope.message()) && reductions.silence()) {
+                if (isVoteRequest(envelope.message()) && servers.reductions.silence()) {
                     steps.add(new ScriptStep.Silence(at));
                 }
                 yield new ScriptStep.Deliver(id(envelope.from()), at, envelope.message(), -1);
             }
             case ELAPSE ->
-                    reductions.promises() ? new ScriptStep.Campaign(at) : new ScriptStep.Elapse(at);
+                    servers.reductions.promises()
+                            ? new ScriptStep.Campaign(at)
+                            : new ScriptStep.Elapse(at);
             case HEARTBEAT -> new ScriptStep.Heartbeat(at);
             case STEP_DOWN -> new ScriptStep.QuorumSilent(at);
             case SILENCE -> new ScriptStep.Silence(at);

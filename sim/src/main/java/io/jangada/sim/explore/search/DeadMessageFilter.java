@@ -11,16 +11,10 @@ import io.jangada.sim.explore.model.ServerState;
  * sender and receiver. A durable term never decreases, even across a power cut, and a server that
  * is neither leader nor candidate in its durable term never becomes one in that term.
  * sim/EXPLORE.md gives the argument.
+ *
+ * @param terms no server campaigns in a higher term
  */
-final class DeadMessageFilter {
-    private final int terms;
-    private final boolean hearsay;
-
-    /** No server campaigns in a term above {@code terms}. */
-    DeadMessageFilter(int terms, boolean hearsay) {
-        this.terms = terms;
-        this.hearsay = hearsay;
-    }
+record DeadMessageFilter(int terms, boolean hearsay) {
 
     boolean isDead(ModelMessage envelope, ServerState from, ServerState to) {
         if (envelope.body() instanceof PeerMessage.Repair) {
@@ -47,13 +41,9 @@ final class DeadMessageFilter {
                     from.disk.term() >= terms && isPast(request.term(), from);
             case Message.TimeoutNow request -> request.term() < to.disk.term();
             case Message.InstallSnapshot offer -> isObsoleteRequest(offer.term(), from, to);
-            case Message.FetchSnapshot ignored -> false;
-            case Message.SnapshotChunk ignored -> false;
-            case Message.ChangeMembers ignored -> false;
-            case Message.ChangeMembersReply ignored -> false;
             case Message.ReadIndex request -> isObsoleteReply(request.term(), to);
             case Message.ReadIndexReply reply -> reply.term() < to.disk.term();
-            case Message.Forward ignored -> false;
+            default -> false;
         };
     }
 

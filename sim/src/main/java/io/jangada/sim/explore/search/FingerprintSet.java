@@ -12,37 +12,37 @@ final class FingerprintSet {
     private long count;
 
     /** The finalizer of SplitMix64 (Steele, Lea, Flood: Fast splittable generators, 2014). */
-    static long mix(long bits) {
+    private static long mix(long bits) {
         long first = (bits ^ (bits >>> 30)) * 0xbf58_476d_1ce4_e5b9L;
         long second = (first ^ (first >>> 27)) * 0x94d0_49bb_1331_11ebL;
         return second ^ (second >>> 31);
     }
 
-    /** Returns the first half of the fingerprint of the first {@code size} numbers. */
-    static long first(int[] numbers, int size) {
+    /** Returns the first half of the fingerprint, which is never 0. */
+    static long first(PackedState state) {
         long hash = 0x9e37_79b9_7f4a_7c15L;
-        for (int i = 0; i < size; i++) {
-            hash = mix(hash ^ numbers[i]) + 0x632b_e59b_d9b4_e019L;
+        for (int i = 0; i < state.size; i++) {
+            hash = mix(hash ^ state.numbers[i]) + 0x632b_e59b_d9b4_e019L;
         }
         return hash | 1;
     }
 
     /** Returns the second half, which uses different constants. */
-    static long second(int[] numbers, int size) {
-        long hash = size;
-        for (int i = 0; i < size; i++) {
-            hash = (hash ^ (numbers[i] + 0x51ed_270b_35a3_c7ffL)) * 0xff51_afd7_ed55_8ccdL;
+    static long second(PackedState state) {
+        long hash = state.size;
+        for (int i = 0; i < state.size; i++) {
+            hash = (hash ^ (state.numbers[i] + 0x51ed_270b_35a3_c7ffL)) * 0xff51_afd7_ed55_8ccdL;
             hash ^= hash >>> 32;
         }
         return mix(hash);
     }
 
-    /** Adds a fingerprint and returns whether it was new. {@code first} must not be 0. */
-    boolean add(long first, long second) {
+    /** Adds the fingerprint of a state, and returns whether it was new. */
+    boolean add(PackedState state) {
         if (3 * count >= table.length) {
             grow();
         }
-        if (!insert(table, first, second)) {
+        if (!insert(table, first(state), second(state))) {
             return false;
         }
         count++;

@@ -17,10 +17,6 @@ final class IdPermutations {
         return all;
     }
 
-    static List<int[]> identityOnly(int servers) {
-        return all(servers).subList(0, 1);
-    }
-
     private static void extend(int[] names, int server, List<int[]> all) {
         if (server == names.length) {
             all.add(names.clone());

@@ -1,6 +1,6 @@
 package io.jangada.sim.explore.search;
 
-import org.jspecify.annotations.Nullable;
+import io.jangada.raft.Bytes;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,30 +15,11 @@ import java.util.function.Function;
  * number of each value under each permutation of server ids.
  */
 final class InternTable<T> {
-    private static final class Key {
-        private final byte[] bytes;
-        private final int hash;
-
-        Key(byte[] bytes) {
-            this.bytes = bytes;
-            hash = Arrays.hashCode(bytes);
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Key that && Arrays.equals(bytes, that.bytes);
-        }
-
-        @Override
-        public int hashCode() {
-            return hash;
-        }
-    }
 
     private final Function<T, byte[]> key;
     private final BiFunction<T, int[], T> rename;
     private final List<int[]> renamings;
-    private final Map<Key, Integer> numbers = new HashMap<>();
+    private final Map<Bytes, Integer> numbers = new HashMap<>();
     private final List<T> values = new ArrayList<>();
     private int[] renamed = new int[1024];
 
@@ -49,7 +30,7 @@ final class InternTable<T> {
     }
 
     int intern(T value) {
-        Integer number = numbers.putIfAbsent(new Key(key.apply(value)), values.size());
+        Integer number = numbers.putIfAbsent(Bytes.owned(key.apply(value)), values.size());
         if (number != null) {
             return number;
         }

@@ -1,10 +1,9 @@
 package io.jangada.sim.explore.search;
 
 import io.jangada.sim.explore.invariant.CommitRuleInvariant;
-import io.jangada.sim.explore.invariant.ModelInvariant;
 import io.jangada.sim.explore.invariant.ModelViolation;
+import io.jangada.sim.explore.invariant.StateInvariant;
 import io.jangada.sim.explore.model.ClusterModelState;
-import io.jangada.sim.explore.model.HistoryVariables;
 import io.jangada.sim.explore.model.ModelBounds;
 import io.jangada.sim.explore.model.MoveKind;
 import io.jangada.sim.explore.model.Reductions;
@@ -40,9 +39,7 @@ public final class ModelChecker {
     }
 
     private final ModelBounds bounds;
-    private final Reductions reductions;
     private final ServerTransitions servers;
-    private final InternTable<HistoryVariables> histories;
     private final MoveGenerator moves;
     private final SymmetryReduction symmetry;
     private final RecoveryCheck recoveryCheck;
@@ -62,32 +59,25 @@ public final class ModelChecker {
 
     public ModelChecker(ModelBounds bounds, Reductions requested) {
         this.bounds = bounds;
-        reductions = requested.soundFor(bounds.feature());
         missedGoals = new ArrayList<>(bounds.feature().goals());
         for (MoveKind kind : MoveKind.values()) {
             moveCounts.put(kind, 0L);
         }
-        int count = bounds.servers();
-        List<int[]> renamings =
-                reductions.symmetry()
-                        ? IdPermutations.all(count)
-                        : IdPermutations.identityOnly(count);
-        servers = new ServerTransitions(reductions, renamings);
-        histories = new InternTable<>(HistoryVariables::key, HistoryVariables::renamed, renamings);
-        moves = new MoveGenerator(bounds, reductions, servers, histories);
-        symmetry = new SymmetryReduction(count, servers, histories, renamings);
-        recoveryCheck = new RecoveryCheck(servers, histories, count);
-        scratch = new ServerState[count + 1];
+        servers = new ServerTransitions(bounds, requested);
+        moves = new MoveGenerator(servers);
+        symmetry = new SymmetryReduction(servers);
+        recoveryCheck = new RecoveryCheck(servers);
+        scratch = new ServerState[bounds.servers() + 1];
     }
 
     public ModelCheckResult run(ProgressListener listener) {
         PackedState initial = moves.initial();
         symmetry.normalize(initial);
         parents.add(0, 0);
-        seen.add(fingerprintFirst(initial), fingerprintSecond(initial));
+        seen.add(initial);
         frontier.add(initial, new Move(), new int[bounds.servers() + 1]);
         observer.accept(world(initial));
-        violation = ModelInvariant.check(world(initial));
+        violation = StateInvariant.checkAll(world(initial));
         PackedState state = new PackedState(bounds.servers());
         Move incoming = new Move();
         int depth = 0;
@@ -125,17 +115,14 @@ public final class ModelChecker {
         ServerTransition turn = effect.forHistory();
         if (violation == null && turn != null && turn.advancesCommit()) {
             String description = CommitRuleInvariant.check(turn, world(next));
-            violation =
-                    description == null
-                            ? null
-                            : new ModelViolation(CommitRuleInvariant.NAME, description);
+            violation = description == null ? null : new ModelViolation("I8", description);
         }
         if (violation == null) {
-            int[] names = symmetry.names(symmetry.normalize(next));
-            if (seen.add(fingerprintFirst(next), fingerprintSecond(next))) {
+            int[] names = symmetry.normalize(next);
+            if (seen.add(next)) {
                 ClusterModelState world = world(next);
                 observer.accept(world);
-                violation = ModelInvariant.check(world);
+                violation = StateInvariant.checkAll(world);
                 if (violation == null) {
                     parents.add(parent, move.ordinal);
                     frontier.add(next, move, names);
@@ -153,22 +140,14 @@ public final class ModelChecker {
     }
 
     private static boolean isSampled(PackedState state) {
-        return (fingerprintFirst(state) >>> 1) % RECOVERY_SAMPLE_ONE_IN == 0;
+        return (FingerprintSet.first(state) >>> 1) % RECOVERY_SAMPLE_ONE_IN == 0;
     }
 
     private ClusterModelState world(PackedState state) {
         for (int server = 1; server <= bounds.servers(); server++) {
-            scratch[server] = servers.states.value(state.serverState(server));
+            scratch[server] = servers.in(state, server);
         }
-        return new ClusterModelState(scratch, histories.value(state.history()));
-    }
-
-    private static long fingerprintFirst(PackedState state) {
-        return FingerprintSet.first(state.numbers, state.size);
-    }
-
-    private static long fingerprintSecond(PackedState state) {
-        return FingerprintSet.second(state.numbers, state.size);
+        return new ClusterModelState(scratch, servers.histories.value(state.history()));
     }
 
     private ModelCheckResult outcome(int depth) {
@@ -180,8 +159,7 @@ public final class ModelChecker {
             List<RecoveryCheck.Event> events =
                     lastOrdinal == 0 ? recoveryCheck.events() : List.of();
             length = path.length + (lastOrdinal == 0 ? 0 : 1);
-            CounterexampleBuilder builder =
-                    new CounterexampleBuilder(moves, servers, symmetry, bounds, reductions);
+            CounterexampleBuilder builder = new CounterexampleBuilder(servers);
             builder.replay(path, lastOrdinal, events);
             counterexample = () -> builder.format(found);
         }
@@ -205,7 +183,7 @@ public final class ModelChecker {
                 .formatted(
                         servers.states.count(),
                         servers.messages.count(),
-                        histories.count(),
+                        servers.histories.count(),
                         servers.stepCount());
     }
 

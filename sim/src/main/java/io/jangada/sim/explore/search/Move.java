@@ -28,11 +28,6 @@ final class Move {
         this.from = from;
     }
 
-    void set(Move other) {
-        set(other.kind, other.server, other.event, other.from);
-        rank = other.rank;
-    }
-
     /**
      * Returns whether this move can be skipped because the search also makes it before {@code
      * last}, the move that led here. That holds if they happen at different servers, neither
@@ -51,11 +46,12 @@ final class Move {
     }
 
     /**
-     * A power cut, a lost connection and a learned term involve other servers too, and a read
-     * depends on what they have committed.
+     * A hello, a power cut, a lost connection and a learned term involve other servers too, and a
+     * read depends on what they have committed.
      */
     private static boolean isLocal(MoveKind kind) {
         return switch (kind) {
+            case HELLO, ACCEPTED, REFUSED, WIPE -> false;
             case CRASH, DROP, HEARSAY, READ, LEASE_READ -> false;
             default -> true;
         };

@@ -6,6 +6,7 @@ import io.jangada.sim.explore.model.HistoryVariables;
 import io.jangada.sim.explore.model.InitialState;
 import io.jangada.sim.explore.model.ModelBounds;
 import io.jangada.sim.explore.model.ModelFeature;
+import io.jangada.sim.explore.model.ModelHandshake;
 import io.jangada.sim.explore.model.ModelMessage;
 import io.jangada.sim.explore.model.MoveKind;
 import io.jangada.sim.explore.model.ReadTicket;
@@ -13,6 +14,7 @@ import io.jangada.sim.explore.model.Reductions;
 import io.jangada.sim.explore.model.ServerState;
 import io.jangada.sim.explore.model.ServerTransition;
 
+import java.util.Arrays;
 import java.util.Set;
 
 /** Enumerates the moves that are enabled in a state, with the successor state of each. */
@@ -26,7 +28,6 @@ final class MoveGenerator {
     private final ModelBounds bounds;
     private final Reductions reductions;
     private final ServerTransitions servers;
-    private final InternTable<HistoryVariables> histories;
     private final DeadMessageFilter dead;
     private final Move move = new Move();
     private final PackedState next;
@@ -35,17 +36,12 @@ final class MoveGenerator {
     private boolean running;
 
     /** The move that led to the state; it lets independent moves be made in one order only. */
-    private final Move last = new Move();
+    private Move last = new Move();
 
-    MoveGenerator(
-            ModelBounds bounds,
-            Reductions reductions,
-            ServerTransitions servers,
-            InternTable<HistoryVariables> histories) {
-        this.bounds = bounds;
-        this.reductions = reductions;
+    MoveGenerator(ServerTransitions servers) {
+        this.bounds = servers.bounds;
+        this.reductions = servers.reductions;
         this.servers = servers;
-        this.histories = histories;
         dead = new DeadMessageFilter(bounds.terms(), reductions.hearsay());
         next = new PackedState(bounds.servers());
         state = next;
@@ -58,7 +54,7 @@ final class MoveGenerator {
         for (int server = 1; server <= bounds.servers(); server++) {
             initial.serverState(server, servers.states.intern(start.cluster().servers()[server]));
         }
-        initial.history(histories.intern(start.cluster().history()));
+        initial.history(servers.histories.intern(start.cluster().history()));
         for (ModelMessage message : start.delayed()) {
             int number = servers.messages.intern(message);
             if (!isHeartbeat(number)) {
@@ -72,12 +68,12 @@ final class MoveGenerator {
     /** Passes every move from state {@code from} to {@code to}, in a deterministic order. */
     void forEachMove(PackedState from, Move incoming, Visitor to) {
         state = from;
-        last.set(incoming);
+        last = incoming;
         visitor = to;
         running = true;
         move.ordinal = 0;
         for (int server = 1; server <= bounds.servers() && running; server++) {
-            serverMoves(server, servers.states.value(state.serverState(server)));
+            serverMoves(server, servers.in(state, server));
         }
         for (int i = state.messagesStart(); i < state.size && running; i++) {
             messageMoves(state.numbers[i]);
@@ -126,13 +122,36 @@ final class MoveGenerator {
         if (state.used(PackedState.REQUESTS) < bounds.requests()) {
             requestMoves(server, serverState);
         }
+        for (int peer = 1; peer <= bounds.servers(); peer++) {
+            if (bounds.feature() == ModelFeature.FOUNDING && peer != server) {
+                handshakeMoves(serverState.handshake(), peer);
+            }
+        }
+    }
+
+    /** A peer answers a hello once it has recorded it. */
+    private void handshakeMoves(ModelHandshake caller, int peer) {
+        int hello = caller.hello();
+        if (servers.effect(state.serverState(peer), MoveKind.HELLO.event(hello)).idle()) {
+            localMove(servers.in(state, peer).handshake().answer(hello), caller.self(), peer);
+        } else {
+            localMove(MoveKind.HELLO, peer, hello);
+        }
+        if (caller.mayGiveUp(peer)) {
+            localMove(MoveKind.GIVE_UP, caller.self(), peer);
+        }
     }
 
     private void requestMoves(int server, ServerState serverState) {
-        int committed = histories.value(state.history()).committed.length;
+        int committed = servers.histories.value(state.history()).committed().length;
         int ticket = ReadTicket.of(state.used(PackedState.REQUESTS), committed);
         switch (bounds.feature()) {
             case REPLICATION, READMISSION -> {}
+            case FOUNDING -> {
+                if (server == ModelHandshake.WIPED) {
+                    localMove(MoveKind.WIPE, server, serverState.handshake().incarnation() + 1);
+                }
+            }
             case MEMBERSHIP -> {
                 for (int set = 1; set < 1 << bounds.servers() && serverState.isLeader(); set++) {
                     localMove(MoveKind.CHANGE, server, set << 1);
@@ -166,7 +185,7 @@ final class MoveGenerator {
     private void learnTermMoves(int server, ServerState serverState) {
         long latest = 0;
         for (int other = 1; other <= bounds.servers(); other++) {
-            latest = Math.max(latest, servers.states.value(state.serverState(other)).disk.term());
+            latest = Math.max(latest, servers.in(state, other).disk.term());
         }
         for (int term = (int) serverState.term + 1; term <= latest; term++) {
             localMove(MoveKind.HEARSAY, server, term);
@@ -177,7 +196,7 @@ final class MoveGenerator {
         // In the last term, a leader that stays can do everything that one that steps down can.
         if (bounds.servers() > 1
                 && bounds.feature().hasElectionTimeouts()
-                && servers.states.value(state.serverState(server)).term < bounds.terms()) {
+                && servers.in(state, server).term < bounds.terms()) {
             localMove(MoveKind.STEP_DOWN, server, 0);
         }
         int proposed = state.used(PackedState.ENTRIES);
@@ -203,7 +222,7 @@ final class MoveGenerator {
         if (!redeliverable && state.used(PackedState.DUPLICATES) < bounds.duplicates()) {
             tryMove(MoveKind.DUPLICATE, message.to(), event, number);
         }
-        boolean senderLeads = servers.states.value(state.serverState(message.from())).isLeader();
+        boolean senderLeads = servers.in(state, message.from()).isLeader();
         if (senderLeads && state.used(PackedState.DROPS) < bounds.drops()) {
             drop(message, number);
         }
@@ -273,25 +292,12 @@ final class MoveGenerator {
         return late.next() == early.next()
                 && late.violation() == null
                 && early.violation() == null
-                && covers(saved.sent(), late.sent(), early.sent());
+                && Arrays.stream(early.sent())
+                        .allMatch(message -> sends(saved, message) || sends(late, message));
     }
 
-    private static boolean covers(int[] some, int[] others, int[] all) {
-        for (int message : all) {
-            if (!contains(some, message) && !contains(others, message)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean contains(int[] messages, int message) {
-        for (int each : messages) {
-            if (each == message) {
-                return true;
-            }
-        }
-        return false;
+    private static boolean sends(InternedTransition effect, int message) {
+        return Arrays.stream(effect.sent()).anyMatch(each -> each == message);
     }
 
     private void drop(ModelMessage message, int number) {
@@ -304,19 +310,16 @@ final class MoveGenerator {
         next.removeMessage(number);
         next.use(PackedState.DROPS);
         next.markBroken(message.from(), message.to());
-        int serverState = state.serverState(message.from());
-        running =
-                visitor.visit(
-                        move,
-                        new InternedTransition(
-                                serverState, new int[0], false, Set.of(), null, null),
-                        next);
+        int sender = state.serverState(message.from());
+        var unchanged = new InternedTransition(sender, new int[0], false, Set.of(), null, null);
+        running = visitor.visit(move, unchanged, next);
     }
 
     private void countAgainstBounds(MoveKind kind, int message) {
         switch (kind) {
             case PROPOSE -> next.use(PackedState.ENTRIES);
-            case CHANGE, COMPACT, READ, LEASE_READ, DAMAGE, RETRY -> next.use(PackedState.REQUESTS);
+            case CHANGE, COMPACT, READ, LEASE_READ, DAMAGE, RETRY, WIPE ->
+                    next.use(PackedState.REQUESTS);
             case CRASH -> next.use(PackedState.CRASHES);
             case DUPLICATE -> next.use(PackedState.DUPLICATES);
             default -> {}
@@ -343,7 +346,7 @@ final class MoveGenerator {
         }
         if (kind == MoveKind.CRASH) {
             for (int other = 1; other <= bounds.servers(); other++) {
-                if (other != server && servers.states.value(next.serverState(other)).isLeader()) {
+                if (other != server && servers.in(next, other).isLeader()) {
                     next.markBroken(other, server);
                 }
             }
@@ -360,11 +363,11 @@ final class MoveGenerator {
         if (turn != null) {
             long durableTerm = Long.MAX_VALUE;
             for (int server = 1; server <= bounds.servers(); server++) {
-                long term = servers.states.value(next.serverState(server)).disk.term();
+                long term = servers.in(next, server).disk.term();
                 durableTerm = Math.min(durableTerm, term);
             }
-            HistoryVariables history = histories.value(next.history());
-            next.history(histories.intern(history.after(turn, durableTerm)));
+            HistoryVariables history = servers.histories.value(next.history());
+            next.history(servers.histories.intern(history.after(turn, durableTerm)));
         }
     }
 
@@ -390,11 +393,8 @@ final class MoveGenerator {
 
     private boolean isDead(int number, int server) {
         ModelMessage message = servers.messages.value(number);
-        if (message.from() != server && message.to() != server) {
-            return false;
-        }
-        ServerState from = servers.states.value(next.serverState(message.from()));
-        ServerState to = servers.states.value(next.serverState(message.to()));
-        return dead.isDead(message, from, to);
+        return (message.from() == server || message.to() == server)
+                && dead.isDead(
+                        message, servers.in(next, message.from()), servers.in(next, message.to()));
     }
 }

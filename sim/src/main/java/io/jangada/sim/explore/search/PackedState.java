@@ -30,9 +30,8 @@ final class PackedState {
     }
 
     void set(PackedState other) {
-        ensureCapacity(other.size);
+        resize(other.size);
         System.arraycopy(other.numbers, 0, numbers, 0, other.size);
-        size = other.size;
     }
 
     int serverState(int server) {
@@ -49,14 +48,6 @@ final class PackedState {
 
     void use(int bound) {
         numbers[servers] += 1 << (bound * USED_BITS);
-    }
-
-    int allUsed() {
-        return numbers[servers];
-    }
-
-    void allUsed(int all) {
-        numbers[servers] = all;
     }
 
     /**
@@ -106,10 +97,9 @@ final class PackedState {
             return;
         }
         int place = -at - 1;
-        ensureCapacity(size + 1);
-        System.arraycopy(numbers, place, numbers, place + 1, size - place);
+        resize(size + 1);
+        System.arraycopy(numbers, place, numbers, place + 1, size - 1 - place);
         numbers[place] = message;
-        size++;
     }
 
     void removeMessage(int message) {
@@ -118,14 +108,10 @@ final class PackedState {
         size--;
     }
 
-    private void ensureCapacity(int needed) {
+    void resize(int needed) {
         if (needed > numbers.length) {
             numbers = Arrays.copyOf(numbers, 2 * needed);
         }
-    }
-
-    void resize(int needed) {
-        ensureCapacity(needed);
         size = needed;
     }
 }

@@ -1,7 +1,7 @@
 package io.jangada.sim.explore.search;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -28,19 +28,11 @@ final class ParentLinks {
 
     /** Returns the ordinals of the moves from the initial state to {@code state}. */
     int[] path(long state) {
-        int[] path = new int[64];
-        int length = 0;
+        ArrayDeque<Short> path = new ArrayDeque<>();
         for (int at = (int) state; at != 0; at = parent(at)) {
-            if (length == path.length) {
-                path = Arrays.copyOf(path, 2 * length);
-            }
-            path[length++] = ordinals.get(at >>> BLOCK_BITS)[at & (BLOCK - 1)];
+            path.addFirst(ordinals.get(at >>> BLOCK_BITS)[at & (BLOCK - 1)]);
         }
-        int[] forward = new int[length];
-        for (int i = 0; i < length; i++) {
-            forward[i] = path[length - 1 - i];
-        }
-        return forward;
+        return path.stream().mapToInt(Short::intValue).toArray();
     }
 
     private int parent(int state) {

@@ -1,9 +1,8 @@
 package io.jangada.sim.explore.search;
 
-import io.jangada.raft.Standing;
 import io.jangada.sim.explore.invariant.ModelViolation;
 import io.jangada.sim.explore.model.ClusterModelState;
-import io.jangada.sim.explore.model.HistoryVariables;
+import io.jangada.sim.explore.model.ModelFeature;
 import io.jangada.sim.explore.model.MoveKind;
 import io.jangada.sim.explore.model.ServerState;
 
@@ -12,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Checks that a state is not a dead end: once faults stop, a leader is elected, it has every
@@ -24,7 +24,6 @@ final class RecoveryCheck {
     private static final int DELIVERIES_MAX = 5000;
 
     private final ServerTransitions servers;
-    private final InternTable<HistoryVariables> histories;
     private final int count;
     private final int[] serverStates;
     private final ArrayDeque<Integer> inFlight = new ArrayDeque<>();
@@ -35,10 +34,9 @@ final class RecoveryCheck {
 
     private final List<Event> events = new ArrayList<>();
 
-    RecoveryCheck(ServerTransitions servers, InternTable<HistoryVariables> histories, int count) {
+    RecoveryCheck(ServerTransitions servers) {
         this.servers = servers;
-        this.histories = histories;
-        this.count = count;
+        this.count = servers.bounds.servers();
         serverStates = new int[count + 1];
     }
 
@@ -62,14 +60,21 @@ final class RecoveryCheck {
         }
         for (int server = 1; server <= count; server++) {
             for (int peer = 1; peer <= count; peer++) {
-                if (state.isBroken(server, peer)) {
+                boolean founders =
+                        servers.bounds.feature() == ModelFeature.FOUNDING && peer != server;
+                if (founders) {
+                    int hello = server(server).handshake().hello();
+                    applyEvent(peer, MoveKind.HELLO.event(hello));
+                    applyEvent(server, server(peer).handshake().answer(hello).event(peer));
+                }
+                if (founders || state.isBroken(server, peer)) {
                     applyEvent(server, MoveKind.LOST.event(peer));
                 }
             }
             persistAll(server);
         }
         deliverAll();
-        long[] committed = histories.value(state.history()).committed;
+        long[] committed = servers.histories.value(state.history()).committed();
         for (int round = 0; round < ROUNDS_PER_SERVER * count && failure == null; round++) {
             heartbeats();
             if (failure == null && hasRecovered(committed)) {
@@ -121,9 +126,7 @@ final class RecoveryCheck {
 
     private void persistAll(int server) {
         while (failure == null && !server(server).disk.pending().isEmpty()) {
-            step(
-                    server,
-                    server(server).disk.canSave() ? MoveKind.SAVE.event() : MoveKind.FORCE.event());
+            step(server, (server(server).canSave ? MoveKind.SAVE : MoveKind.FORCE).event());
         }
         if (failure == null && server(server).isDownloading()) {
             applyEvent(server, MoveKind.INSTALL.event());
@@ -135,10 +138,8 @@ final class RecoveryCheck {
         InternedTransition effect = servers.effect(serverStates[server], event);
         ModelViolation broken = effect.violation();
         if (broken != null) {
-            failure =
-                    new ModelViolation(
-                            broken.invariant(),
-                            broken.description() + ", during the fault-free continuation");
+            String description = broken.description() + ", during the fault-free continuation";
+            failure = new ModelViolation(broken.invariant(), description);
             return;
         }
         serverStates[server] = effect.next();
@@ -158,19 +159,14 @@ final class RecoveryCheck {
     }
 
     private boolean hasRecovered(long[] committed) {
-        ServerState leader = null;
-        for (int server = 1; server <= count; server++) {
-            ServerState each = server(server);
-            if (each.role == Standing.LEADER) {
-                if (leader != null) {
-                    return false;
-                }
-                leader = each;
-            }
-        }
-        return leader != null
-                && ClusterModelState.isPrefix(committed, committed.length, leader.log)
-                && allFollow(leader);
+        List<ServerState> leaders =
+                IntStream.rangeClosed(1, count)
+                        .mapToObj(this::server)
+                        .filter(ServerState::isLeader)
+                        .toList();
+        return leaders.size() == 1
+                && ClusterModelState.isPrefix(committed, committed.length, leaders.getFirst().log)
+                && allFollow(leaders.getFirst());
     }
 
     private boolean allFollow(ServerState leader) {
@@ -182,7 +178,7 @@ final class RecoveryCheck {
                             && each.log.length == leader.log.length
                             && ClusterModelState.isPrefix(
                                     leader.log, leader.log.length, each.disk.log());
-            if (!same && leader.members().contains(server)) {
+            if (!same && !each.wasWiped() && leader.members().contains(server)) {
                 return false;
             }
         }

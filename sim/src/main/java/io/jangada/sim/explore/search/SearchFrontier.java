@@ -1,26 +1,22 @@
 package io.jangada.sim.explore.search;
 
 import io.jangada.sim.explore.model.MoveKind;
+import io.jangada.sim.explore.model.VarintBuffer;
 
 import java.util.ArrayDeque;
-import java.util.Arrays;
 
 /**
  * The queue of the breadth-first search: unexplored states, each with the move that led to it,
  * packed as varints.
  */
 final class SearchFrontier {
-    private static final int BLOCK = 1 << 20;
-
-    private final ArrayDeque<byte[]> blocks = new ArrayDeque<>();
+    private final ArrayDeque<byte[]> queue = new ArrayDeque<>();
+    private final VarintBuffer packed = new VarintBuffer();
     private byte[] head = {};
     private int at;
-    private byte[] tail = new byte[BLOCK];
-    private int end;
-    private long count;
 
     long count() {
-        return count;
+        return queue.size();
     }
 
     /**
@@ -28,64 +24,28 @@ final class SearchFrontier {
      * {@code state}.
      */
     void add(PackedState state, Move move, int[] names) {
-        int needed = 5 * (state.size + 6);
-        if (end + needed > tail.length) {
-            seal();
-            tail = new byte[Math.max(BLOCK, needed)];
-        }
-        writeVarint(state.size);
-        for (int i = 0; i < state.messagesStart(); i++) {
-            writeVarint(state.numbers[i]);
-        }
-        int before = 0;
-        for (int i = state.messagesStart(); i < state.size; i++) {
-            writeVarint(state.numbers[i] - before);
-            before = state.numbers[i];
-        }
-        writeVarint(move.kind.event());
-        writeVarint(names[move.server]);
-        writeVarint(names[move.from]);
-        writeVarint(move.rank);
-        count++;
-    }
 
-    private void seal() {
-        if (end > 0) {
-            blocks.add(Arrays.copyOf(tail, end));
-            end = 0;
+        packed.writeVarint(state.size);
+        for (int i = 0; i < state.size; i++) {
+            packed.writeVarint(state.numbers[i]);
         }
+        packed.writeVarint(move.kind.event());
+        packed.writeVarint(names[move.server]);
+        packed.writeVarint(names[move.from]);
+        packed.writeVarint(move.rank);
+        queue.add(packed.drain());
     }
 
     /** Dequeues the oldest state and its move into the arguments. */
     void take(PackedState state, Move move) {
-        if (at == head.length) {
-            if (blocks.isEmpty()) {
-                seal();
-            }
-            head = blocks.remove();
-            at = 0;
-        }
+        head = queue.remove();
+        at = 0;
         state.resize(readVarint());
-        for (int i = 0; i < state.messagesStart(); i++) {
+        for (int i = 0; i < state.size; i++) {
             state.numbers[i] = readVarint();
-        }
-        int before = 0;
-        for (int i = state.messagesStart(); i < state.size; i++) {
-            before += readVarint();
-            state.numbers[i] = before;
         }
         move.set(MoveKind.of(readVarint()), readVarint(), 0, readVarint());
         move.rank = readVarint();
-        count--;
-    }
-
-    private void writeVarint(int value) {
-        int rest = value;
-        while ((rest & ~0x7F) != 0) {
-            tail[end++] = (byte) (rest | 0x80);
-            rest >>>= 7;
-        }
-        tail[end++] = (byte) rest;
     }
 
     private int readVarint() {

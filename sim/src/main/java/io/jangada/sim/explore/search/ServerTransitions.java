@@ -1,7 +1,10 @@
 package io.jangada.sim.explore.search;
 
-import io.jangada.sim.explore.invariant.ModelInvariant;
+import io.jangada.raft.Message;
 import io.jangada.sim.explore.invariant.ModelViolation;
+import io.jangada.sim.explore.invariant.TransitionInvariant;
+import io.jangada.sim.explore.model.HistoryVariables;
+import io.jangada.sim.explore.model.ModelBounds;
 import io.jangada.sim.explore.model.ModelDriver;
 import io.jangada.sim.explore.model.ModelMessage;
 import io.jangada.sim.explore.model.MoveKind;
@@ -10,7 +13,9 @@ import io.jangada.sim.explore.model.ServerState;
 import io.jangada.sim.explore.model.ServerTransition;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The transition function of a single server. Interns every server state and message that occurs,
@@ -21,48 +26,62 @@ final class ServerTransitions {
     final InternTable<ServerState> states;
     final InternTable<ModelMessage> messages;
 
-    /** Messages without their sender and receiver. */
-    private final InternTable<ModelMessage> contents;
+    final InternTable<HistoryVariables> histories;
+    final ModelBounds bounds;
+    final Reductions reductions;
 
-    private final Reductions reductions;
-    private final TransitionCache cache = new TransitionCache();
+    /** The permutations of the ids under which states count as one, the identity first. */
+    final List<int[]> renamings;
 
-    ServerTransitions(Reductions reductions, List<int[]> renamings) {
-        this.reductions = reductions;
-        states = new InternTable<>(ServerState::key, ServerState::renamed, renamings);
-        messages = new InternTable<>(ModelMessage::key, ModelMessage::renamed, renamings);
-        contents = new InternTable<>(ModelMessage::key, (envelope, ignored) -> envelope, renamings);
-    }
+    /** Numbers the messages without their sender and receiver. */
+    private final Map<Message, Integer> contents = new HashMap<>();
 
     /** The result of {@link #content} for each message so far. */
     private final List<Integer> contentNumbers = new ArrayList<>();
 
+    /** The known transitions, by server state and event. */
+    private final List<Map<Integer, InternedTransition>> cache = new ArrayList<>();
+
+    ServerTransitions(ModelBounds bounds, Reductions requested) {
+        this.bounds = bounds;
+        reductions = requested.soundFor(bounds.feature());
+        List<int[]> all = IdPermutations.all(bounds.servers());
+        renamings = reductions.symmetry() ? all : all.subList(0, 1);
+        states = new InternTable<>(ServerState::key, ServerState::renamed, renamings);
+        messages = new InternTable<>(ModelMessage::key, ModelMessage::renamed, renamings);
+        histories = new InternTable<>(HistoryVariables::key, HistoryVariables::renamed, renamings);
+    }
+
+    ServerState in(PackedState state, int server) {
+        return states.value(state.serverState(server));
+    }
+
     /** Returns a number that is the same for equal messages, regardless of sender and receiver. */
     int content(int envelope) {
         for (int i = contentNumbers.size(); i <= envelope; i++) {
-            contentNumbers.add(
-                    contents.intern(new ModelMessage(0, 0, messages.value(i).message())));
+            Message message = messages.value(i).message();
+            contentNumbers.add(contents.computeIfAbsent(message, ignored -> contents.size()));
         }
         return contentNumbers.get(envelope);
     }
 
     int stepCount() {
-        return cache.count();
+        return cache.stream().mapToInt(Map::size).sum();
     }
 
     InternedTransition effect(int serverState, int event) {
-        InternedTransition known = cache.get(serverState, event);
-        if (known == null) {
-            known = intern(serverState, transition(states.value(serverState), event));
-            cache.put(serverState, event, known);
+        while (cache.size() <= serverState) {
+            cache.add(new HashMap<>());
         }
-        return known;
+        return cache.get(serverState)
+                .computeIfAbsent(event, ignored -> compute(serverState, event));
     }
 
-    private InternedTransition intern(int serverState, ServerTransition transition) {
+    private InternedTransition compute(int serverState, int event) {
+        ServerTransition transition = transition(states.value(serverState), event);
         int next = states.intern(transition.after());
         int[] sent = transition.sent().stream().mapToInt(messages::intern).toArray();
-        ModelViolation violation = ModelInvariant.check(transition);
+        ModelViolation violation = TransitionInvariant.checkAll(transition);
         return new InternedTransition(
                 next,
                 sent,

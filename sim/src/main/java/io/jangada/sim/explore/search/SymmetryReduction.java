@@ -1,7 +1,5 @@
 package io.jangada.sim.explore.search;
 
-import io.jangada.sim.explore.model.HistoryVariables;
-
 import java.util.Arrays;
 import java.util.List;
 
@@ -11,26 +9,17 @@ import java.util.List;
  */
 final class SymmetryReduction {
     private final ServerTransitions servers;
-    private final InternTable<HistoryVariables> histories;
     private final List<int[]> renamings;
     private final int[][] inverses;
     private final PackedState candidate;
     private final PackedState best;
 
-    SymmetryReduction(
-            int count,
-            ServerTransitions servers,
-            InternTable<HistoryVariables> histories,
-            List<int[]> renamings) {
+    SymmetryReduction(ServerTransitions servers) {
         this.servers = servers;
-        this.histories = histories;
-        this.renamings = renamings;
-        inverses = new int[renamings.size()][];
-        for (int i = 0; i < inverses.length; i++) {
-            inverses[i] = inverse(renamings.get(i));
-        }
-        candidate = new PackedState(count);
-        best = new PackedState(count);
+        renamings = servers.renamings;
+        inverses = renamings.stream().map(SymmetryReduction::inverse).toArray(int[][]::new);
+        candidate = new PackedState(servers.bounds.servers());
+        best = new PackedState(servers.bounds.servers());
     }
 
     private static int[] inverse(int[] names) {
@@ -41,37 +30,24 @@ final class SymmetryReduction {
         return inverse;
     }
 
-    /** Returns the permutation with this number. */
-    int[] names(int renaming) {
-        return renamings.get(renaming);
-    }
-
-    /**
-     * Replaces {@code state} with its representative and returns the number of the permutation
-     * used.
-     */
-    int normalize(PackedState state) {
+    /** Replaces {@code state} with its representative and returns the permutation used. */
+    int[] normalize(PackedState state) {
         if (renamings.size() == 1) {
-            return 0;
+            return renamings.getFirst();
         }
         int chosen = -1;
         for (int renaming = 0; renaming < inverses.length; renaming++) {
             int order = chosen < 0 ? -1 : compareServers(state, renaming);
-            if (order > 0) {
-                continue;
-            }
-            if (order == 0 && !isSmaller(state, renaming)) {
-                continue;
-            }
             if (order < 0) {
                 write(state, renaming, best);
-            } else {
+                chosen = renaming;
+            } else if (order == 0 && isSmaller(state, renaming)) {
                 best.set(candidate);
+                chosen = renaming;
             }
-            chosen = renaming;
         }
         state.set(best);
-        return chosen;
+        return renamings.get(chosen);
     }
 
     private int compareServers(PackedState state, int renaming) {
@@ -91,18 +67,13 @@ final class SymmetryReduction {
     }
 
     private void write(PackedState state, int renaming, PackedState to) {
-        if (renaming == 0) {
-            to.set(state);
-            return;
-        }
+        to.set(state);
         int[] from = inverses[renaming];
         int[] names = renamings.get(renaming);
-        to.resize(state.size);
         for (int server = 1; server <= state.servers; server++) {
             to.serverState(
                     server, servers.states.renamed(state.serverState(from[server]), renaming));
         }
-        to.allUsed(state.allUsed());
         to.brokenConnections(0);
         if (state.brokenConnections() != 0) {
             for (int leader = 1; leader <= state.servers; leader++) {
@@ -113,7 +84,7 @@ final class SymmetryReduction {
                 }
             }
         }
-        to.history(histories.renamed(state.history(), renaming));
+        to.history(servers.histories.renamed(state.history(), renaming));
         for (int i = state.messagesStart(); i < state.size; i++) {
             to.numbers[i] = servers.messages.renamed(state.numbers[i], renaming);
         }

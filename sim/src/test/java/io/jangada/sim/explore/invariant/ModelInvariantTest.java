@@ -19,6 +19,7 @@ import io.jangada.sim.explore.model.ReadTicket;
 import io.jangada.sim.explore.model.ServerState;
 import io.jangada.sim.explore.model.ServerTransition;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -37,7 +38,7 @@ final class ModelInvariantTest {
     void i1DetectsTwoLeadersInOneTerm() {
         HistoryVariables one = after(empty(), turn(follower(1), leader(1, 1, NOOP)));
         HistoryVariables two = after(one, turn(follower(2), leader(2, 1, NOOP)));
-        ElectionSafetyInvariant rule = new ElectionSafetyInvariant();
+        StateInvariant rule = StateInvariant.I1;
         assertThat(rule.check(world(one))).isNull();
         assertThat(rule.check(world(two))).contains("term 1 had two leaders");
         HistoryVariables later = after(one, turn(follower(2), leader(2, 2, NOOP)));
@@ -46,7 +47,7 @@ final class ModelInvariantTest {
 
     @Test
     void i2DetectsLeaderLosingEntry() {
-        AppendOnlyInvariant rule = new AppendOnlyInvariant();
+        TransitionInvariant rule = TransitionInvariant.I2;
         assertThat(rule.check(turn(leader(1, 1, NOOP), leader(1, 1, NOOP, ONE)))).isNull();
         assertThat(rule.check(turn(leader(1, 1, NOOP, ONE), leader(1, 1, NOOP))))
                 .contains("changed from");
@@ -56,7 +57,7 @@ final class ModelInvariantTest {
 
     @Test
     void i3DetectsLogsDifferingBeforeSharedEntry() {
-        LogMatchingInvariant rule = new LogMatchingInvariant();
+        StateInvariant rule = StateInvariant.I3;
         ClusterModelState same =
                 world(empty(), leader(1, 2, NOOP, NEWER), leader(2, 2, NOOP, NEWER));
         ClusterModelState differ =
@@ -69,7 +70,7 @@ final class ModelInvariantTest {
 
     @Test
     void i4DetectsLeaderLackingCommittedEntry() {
-        LeaderCompletenessInvariant rule = new LeaderCompletenessInvariant();
+        StateInvariant rule = StateInvariant.I4;
         HistoryVariables history =
                 after(empty(), turn(follower(1), durableFollower(1, 1, 1, NOOP)));
         assertThat(rule.check(world(history, leader(2, 2, NOOP, NEWER)))).isNull();
@@ -82,7 +83,7 @@ final class ModelInvariantTest {
 
     @Test
     void i5DetectsTwoEntriesCommittedAtOneIndex() {
-        StateMachineSafetyInvariant rule = new StateMachineSafetyInvariant();
+        StateInvariant rule = StateInvariant.I5;
         HistoryVariables one = after(empty(), turn(follower(1), durableFollower(1, 1, 1, ONE)));
         HistoryVariables same = after(one, turn(follower(2), durableFollower(2, 1, 1, ONE)));
         HistoryVariables two = after(one, turn(follower(2), durableFollower(2, 1, 1, OTHER)));
@@ -100,7 +101,7 @@ final class ModelInvariantTest {
 
     @Test
     void i6DetectsDecreasingTermOrIndexAndLostVote() {
-        MonotonicityInvariant rule = new MonotonicityInvariant();
+        TransitionInvariant rule = TransitionInvariant.I6;
         assertThat(rule.check(turn(durableFollower(1, 1, 0, NOOP), durableFollower(1, 2, 1, NOOP))))
                 .isNull();
         assertThat(rule.check(turn(durableFollower(1, 2, 0, NOOP), durableFollower(1, 1, 0, NOOP))))
@@ -116,7 +117,7 @@ final class ModelInvariantTest {
 
     @Test
     void i7DetectsIndexesOutOfOrder() {
-        IndexOrderInvariant rule = new IndexOrderInvariant();
+        TransitionInvariant rule = TransitionInvariant.I7;
         assertThat(rule.check(turn(follower(1), durableFollower(1, 1, 1, NOOP)))).isNull();
         assertThat(rule.check(turn(follower(1), durableFollower(1, 1, 2, NOOP))))
                 .contains("committed 2 of 1");
@@ -152,7 +153,7 @@ final class ModelInvariantTest {
 
     private static void assertRequiresDurable(
             Message message, int to, ModelDisk kept, ModelDisk broken) {
-        DurableBeforeSendInvariant rule = new DurableBeforeSendInvariant();
+        TransitionInvariant rule = TransitionInvariant.I9;
         assertThat(rule.check(sending(message, to, kept))).as("%s", message).isNull();
         assertThat(rule.check(sending(message, to, broken)))
                 .contains("was sent while the disk has only");
@@ -160,18 +161,16 @@ final class ModelInvariantTest {
 
     private static ServerTransition sending(Message message, int to, ModelDisk disk) {
         ServerState after = local(1, 1, 0, disk, NOOP);
-        return new ServerTransition(
-                after, after, false, List.of(new ModelMessage(1, to, message)), null);
+        return transition(after, after, false, List.of(new ModelMessage(1, to, message)), null);
     }
 
     @Test
     void i10DetectsTwoVotesInOneTerm() {
-        OneVoteInvariant rule = new OneVoteInvariant();
+        StateInvariant rule = StateInvariant.I10;
         HistoryVariables one = after(empty(), turn(follower(1), local(1, 1, 2, disk(1, 2))));
         ModelMessage grant = new ModelMessage(1, 3, new Message.RequestVoteReply(1, true));
         ServerState after = local(1, 1, 2, disk(1, 2));
-        HistoryVariables two =
-                after(one, new ServerTransition(after, after, false, List.of(grant), null));
+        HistoryVariables two = after(one, transition(after, after, false, List.of(grant), null));
         assertThat(rule.check(world(one))).isNull();
         assertThat(rule.check(world(two))).contains("server 1 voted twice in term 1");
         HistoryVariables later = after(one, turn(after, local(1, 2, 3, disk(2, 3))));
@@ -180,7 +179,7 @@ final class ModelInvariantTest {
 
     @Test
     void i11DetectsCommittedEntryOnTooFewDisks() {
-        CommitDurabilityInvariant rule = new CommitDurabilityInvariant();
+        StateInvariant rule = StateInvariant.I11;
         HistoryVariables history =
                 after(empty(), turn(follower(1), durableFollower(1, 1, 1, NOOP)));
         ServerState has = durableFollower(1, 1, 1, NOOP);
@@ -191,16 +190,16 @@ final class ModelInvariantTest {
 
     @Test
     void i23DetectsCoreFailure() {
-        NoFailureInvariant rule = new NoFailureInvariant();
+        TransitionInvariant rule = TransitionInvariant.I23;
         ServerState after = follower(1);
         assertThat(rule.check(turn(after, after))).isNull();
-        assertThat(rule.check(new ServerTransition(after, after, false, List.of(), "two leaders")))
+        assertThat(rule.check(transition(after, after, false, List.of(), "two leaders")))
                 .isEqualTo("server 1 stops: two leaders");
     }
 
     @Test
     void i13DetectsMislabelledSnapshot() {
-        SnapshotLabelInvariant rule = new SnapshotLabelInvariant();
+        TransitionInvariant rule = TransitionInvariant.I13;
         assertThat(rule.check(offering(1, 1))).isNull();
         assertThat(rule.check(offering(1, 2))).contains("does not match");
         assertThat(rule.check(offering(2, 2))).as("uncommitted").contains("does not match");
@@ -210,13 +209,12 @@ final class ModelInvariantTest {
         ServerState sender = leading(1, 2, 1, NOOP, NEWER);
         Members members = Members.of(new ServerId(1), new ServerId(2), new ServerId(3));
         Message offer = new Message.InstallSnapshot(2, new Snapshot(index, term, members));
-        return new ServerTransition(
-                sender, sender, false, List.of(new ModelMessage(1, 2, offer)), null);
+        return transition(sender, sender, false, List.of(new ModelMessage(1, 2, offer)), null);
     }
 
     @Test
     void i14DetectsEarlyAndDisjointChanges() {
-        MembershipInvariant rule = new MembershipInvariant();
+        TransitionInvariant rule = TransitionInvariant.I14;
         long two = PackedEntry.withMembers(ONE, new ModelMembers(0b110, 0, 0));
         long one = PackedEntry.withMembers(ONE, new ModelMembers(0b010, 0, 0));
         ServerState before = leader(1, 1, NOOP);
@@ -228,7 +226,7 @@ final class ModelInvariantTest {
 
     @Test
     void i18DetectsStaleRead() {
-        FreshReadInvariant rule = new FreshReadInvariant();
+        TransitionInvariant rule = TransitionInvariant.I18;
         assertThat(rule.check(reading(2, 2))).isNull();
         assertThat(rule.check(reading(2, 1))).contains("at index 1, but 2 was committed");
     }
@@ -241,7 +239,7 @@ final class ModelInvariantTest {
 
     @Test
     void b1DetectsVoteBeforeCatchingUp() {
-        ReadmissionInvariant rule = new ReadmissionInvariant();
+        TransitionInvariant rule = TransitionInvariant.B1;
         assertThat(rule.check(turn(follower(3), local(3, 2, 2, disk(2, 2, NOOP, ONE))))).isNull();
         assertThat(rule.check(turn(follower(3), local(3, 2, 2, disk(2, 2, NOOP)))))
                 .contains("votes");
@@ -265,11 +263,11 @@ final class ModelInvariantTest {
     }
 
     private static ServerTransition turn(ServerState before, ServerState after) {
-        return new ServerTransition(before, after, false, List.of(), null);
+        return transition(before, after, false, List.of(), null);
     }
 
     private static ServerTransition restart(ServerState before, ServerState after) {
-        return new ServerTransition(before, after, true, List.of(), null);
+        return transition(before, after, true, List.of(), null);
     }
 
     private static ServerState local(int self, long term, int vote, ModelDisk disk, long... log) {
@@ -329,5 +327,14 @@ final class ModelInvariantTest {
                 commit,
                 applied,
                 disk);
+    }
+
+    private static ServerTransition transition(
+            ServerState before,
+            ServerState after,
+            boolean restarted,
+            List<ModelMessage> sent,
+            @Nullable String failure) {
+        return new ServerTransition(before, after, restarted, sent, List.of(), Set.of(), failure);
     }
 }

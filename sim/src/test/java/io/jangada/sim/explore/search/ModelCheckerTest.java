@@ -7,7 +7,6 @@ import io.jangada.sim.explore.ModelCheckerEntryPoint;
 import io.jangada.sim.explore.ModelSizes;
 import io.jangada.sim.explore.invariant.ModelViolation;
 import io.jangada.sim.explore.model.ClusterModelState;
-import io.jangada.sim.explore.model.HistoryVariables;
 import io.jangada.sim.explore.model.ModelBounds;
 import io.jangada.sim.explore.model.MoveKind;
 import io.jangada.sim.explore.model.PackedEntry;
@@ -48,6 +47,7 @@ final class ModelCheckerTest {
                 "feature=readmission terms=2 heartbeats=1",
                 "feature=repair entries=1 requests=2",
                 "feature=repair terms=2 requests=1",
+                "feature=founding requests=1",
             })
     void stateCountMatchesRecordedOne(String text) {
         ModelBounds bounds = ModelBounds.parse(text);
@@ -131,18 +131,7 @@ final class ModelCheckerTest {
     @Test
     void listsMovesOfFeatureWithResultingStates() {
         ModelBounds bounds = ModelBounds.parse("feature=read terms=2");
-        Reductions reductions = Reductions.ALL.soundFor(bounds.feature());
-        List<int[]> identity = IdPermutations.identityOnly(3);
-        var servers = new ServerTransitions(reductions, identity);
-        var histories =
-                new InternTable<>(HistoryVariables::key, HistoryVariables::renamed, identity);
-        var builder =
-                new CounterexampleBuilder(
-                        new MoveGenerator(bounds, reductions, servers, histories),
-                        servers,
-                        new SymmetryReduction(3, servers, histories, identity),
-                        bounds,
-                        reductions);
+        var builder = new CounterexampleBuilder(new ServerTransitions(bounds, Reductions.ALL));
         builder.replay(new int[] {1}, 1, List.of());
         assertThat(String.join("\n", builder.format(new ModelViolation("I18", ""))))
                 .containsSubsequence(

@@ -28,7 +28,7 @@ import java.util.TreeMap;
  * Carries the {@link BootGuard}'s claims in hellos, and its rulings in trailers. Unless both
  * members have a guard, there is no claim and every hello passes. Thread-safe.
  */
-public final class BootExchange {
+public record BootExchange(ServerId self, @Nullable BootGuard guard) {
     private static final System.Logger LOG = System.getLogger(BootExchange.class.getName());
 
     private static final Metadata.Key<byte[]> RULING_TRAILER =
@@ -48,14 +48,6 @@ public final class BootExchange {
 
     /** No honest counter gets this far, and adding to one below it cannot overflow. */
     private static final long COUNTER_MAX = 1L << 62;
-
-    private final ServerId self;
-    private final @Nullable BootGuard guard;
-
-    BootExchange(ServerId self, @Nullable BootGuard guard) {
-        this.self = self;
-        this.guard = guard;
-    }
 
     /** Returns this member's claim for its hello, or null if it has no guard. */
     HelloHeader.@Nullable Boots ownBoots() {

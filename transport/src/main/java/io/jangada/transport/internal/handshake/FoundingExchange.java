@@ -5,6 +5,7 @@ import io.jangada.node.boot.BootClaim;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.FoundingGuard;
 import io.jangada.node.boot.RefusalAdvice;
+import io.jangada.node.boot.Ruling;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
 import io.jangada.transport.internal.codec.PeerProtocol;
@@ -47,6 +48,8 @@ public final class FoundingExchange {
      */
     private final Set<ServerId> calledWithoutData = new ConcurrentSkipListSet<>();
 
+    private volatile boolean refusalLogged;
+
     FoundingExchange(@Nullable BootGuard guard, PeerDirectory peers) {
         this.guard = guard;
         this.peers = peers;
@@ -55,7 +58,9 @@ public final class FoundingExchange {
     public void begin() {
         if (guard != null) {
             guard.founding().begin(peers.configuredIds(), FOUNDER_WAIT.toNanos());
-            logRefusal(guard.founding());
+            if (!hasEmptyLog() || peers.configuredIds().isEmpty()) {
+                logRefusal(guard.founding()); // No re-admission can be waiting for this directory.
+            }
         }
     }
 
@@ -128,6 +133,7 @@ public final class FoundingExchange {
     public void onUnreachable(ServerId peer, long attemptNanos) {
         if (guard != null) {
             guard.founding().onUnreachable(peer, attemptNanos);
+            logStoredRefusal(guard.founding());
         }
     }
 
@@ -141,16 +147,21 @@ public final class FoundingExchange {
         boolean hasData = stated == null ? !calledWithoutData.contains(peer) : !stated.equals("no");
         boolean otherDirectory = HandshakeErrors.isOtherIncarnation(description);
         boolean otherCluster = HandshakeErrors.isOtherCluster(description);
+        boolean removed = trailers.containsKey(HelloExchange.REMOVED_TRAILER);
         if (otherDirectory) {
             founding.onKnownWithOtherDirectory(peer);
         } else if (otherCluster) {
             founding.onOtherCluster(peer, hasData);
-        } else if (trailers.containsKey(HelloExchange.REMOVED_TRAILER)) {
+        } else if (removed) {
             founding.onRemoved(peer);
         } else {
             founding.onRefused(peer, hasData);
         }
-        logRefusal(founding);
+        if (otherDirectory || otherCluster || removed) {
+            logRefusal(founding);
+        } else if (!(BootExchange.rulingOf(trailers) instanceof Ruling.Readmitted)) {
+            logStoredRefusal(founding);
+        }
         if (hasData
                 && (otherDirectory
                         || otherCluster
@@ -177,9 +188,17 @@ public final class FoundingExchange {
         }
     }
 
+    /** The member may have been re-admitted since an earlier start, so the peers answer first. */
+    private void logStoredRefusal(FoundingGuard founding) {
+        if (!refusalLogged && founding.hasWaited()) {
+            logRefusal(founding);
+        }
+    }
+
     private void logRefusal(FoundingGuard founding) {
         String reason = founding.describe();
         if (reason != null && founding.isRefused()) {
+            refusalLogged = true;
             errors.warn(reason);
         }
     }

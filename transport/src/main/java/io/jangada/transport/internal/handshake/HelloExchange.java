@@ -127,15 +127,7 @@ public final class HelloExchange {
             long electionTimeoutMillis,
             VersionSupport versions,
             @Nullable BootClaim claim)
-            implements Verdict {
-        Accepted(
-                ServerId from,
-                ConnectionType type,
-                long electionTimeoutMillis,
-                VersionSupport versions) {
-            this(from, type, electionTimeoutMillis, versions, null);
-        }
-    }
+            implements Verdict {}
 
     /**
      * The sender belongs to this cluster, but the local configurations do not list it, or list it

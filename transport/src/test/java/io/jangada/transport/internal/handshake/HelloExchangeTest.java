@@ -51,7 +51,8 @@ class HelloExchangeTest {
                                 TestTransport.id(1),
                                 ConnectionType.APPEND,
                                 150,
-                                VersionSupport.UNADVERTISED));
+                                VersionSupport.UNADVERTISED,
+                                null));
         assertThat(b.known(TestTransport.id(1))).isEqualTo(0x11);
     }
 
@@ -63,7 +64,8 @@ class HelloExchangeTest {
                                 TestTransport.id(1),
                                 ConnectionType.CONTROL,
                                 0,
-                                VersionSupport.UNADVERTISED));
+                                VersionSupport.UNADVERTISED,
+                                null));
     }
 
     @Test

@@ -94,7 +94,11 @@ class HelloVersionsTest {
         assertThat(verify(helloOfRelease040()))
                 .isEqualTo(
                         new HelloExchange.Accepted(
-                                id(1), ConnectionType.CONTROL, 0, VersionSupport.UNADVERTISED));
+                                id(1),
+                                ConnectionType.CONTROL,
+                                0,
+                                VersionSupport.UNADVERTISED,
+                                null));
         callee.clusterVersion = 2;
         String reason =
                 "member 1 is too old: the cluster is at version 2, but release 0.4.0 supports only"

@@ -1,6 +1,5 @@
-package io.jangada.node.internal.protocol;
+package io.jangada.node.internal.protocol.admission;
 
-import io.jangada.node.boot.FoundingGuard;
 import io.jangada.raft.ServerId;
 
 import java.util.Collection;
@@ -11,8 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a founder has received from other founders, and what it may do in consequence. Immutable;
- * the {@link FoundingGuard} replaces it as hellos are answered.
+ * What a founder has received from other founders. Immutable.
  *
  * @param contacts the other founders; none unless this founder has an empty log or a new cluster
  * @param holdingData those at whose address a server with data has not accepted this member
@@ -62,15 +60,6 @@ public record Founders(
         return new Founders(contacts, next, beganNanos, waitNanos);
     }
 
-    /**
-     * Only an attempt that began after the wait gives a peer up, so a pause does not shorten it.
-     */
-    public Founders withFailedAttempt(ServerId peer, long attemptBeganNanos) {
-        return attemptBeganNanos - beganNanos >= waitNanos || contacts.get(peer) != Contact.AWAITED
-                ? withContact(peer, Contact.UNREACHABLE)
-                : this;
-    }
-
     public boolean isOnProbation(long now) {
         return now - beganNanos < PROBATION_WAITS * waitNanos;
     }
@@ -82,13 +71,7 @@ public record Founders(
         return selected;
     }
 
-    public Admission.Founding verdict(BootState state, boolean emptyLog) {
-        if (!state.isBlank(emptyLog)) {
-            return Admission.Founding.OPEN;
-        }
-        if (contacts.containsValue(Contact.AWAITED) || state.isObjectedTo(emptyLog)) {
-            return Admission.Founding.SILENT;
-        }
-        return holdingData.isEmpty() ? Admission.Founding.OPEN : Admission.Founding.JOIN_ONLY;
+    public boolean hasWaited(long now) {
+        return now - beganNanos >= waitNanos;
     }
 }

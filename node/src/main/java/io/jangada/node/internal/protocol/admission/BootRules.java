@@ -1,4 +1,4 @@
-package io.jangada.node.internal.protocol;
+package io.jangada.node.internal.protocol.admission;
 
 import io.jangada.node.boot.Boot;
 import io.jangada.node.boot.BootClaim;
@@ -12,11 +12,12 @@ import io.jangada.raft.ServerId;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.SortedMap;
 
 /**
  * Rules on the peers' data directories, from what a member knows at one moment. The {@link
- * BootGuard} asks it during a handshake, before any message reaches the {@link Protocol}.
+ * BootGuard} asks it during a handshake, before any message reaches the protocol.
  *
  * @param latest the re-admissions of the configuration in effect
  * @param votesWithLeader whether this member is a voter that leads or follows a leader
@@ -30,7 +31,10 @@ public record BootRules(
         boolean votesWithLeader,
         Collection<ConnectedBoot> connections) {
     /** The re-admissions of the committed configuration, which is in effect at {@code position}. */
-    public record Committed(SortedMap<ServerId, Readmission> all, LogPosition position) {}
+    public record Committed(SortedMap<ServerId, Readmission> all, LogPosition position) {
+        public static final Committed NONE =
+                new Committed(Collections.emptySortedMap(), LogPosition.START);
+    }
 
     /** The directory that was last refused for a peer. */
     public record RefusedDirectory(BootClaim claim, boolean otherIncarnation) {}

@@ -1,4 +1,4 @@
-package io.jangada.node.internal.protocol;
+package io.jangada.node.internal.protocol.admission;
 
 /** A peer's evidence that an empty data directory must not take part in its cluster. */
 public enum Objection {

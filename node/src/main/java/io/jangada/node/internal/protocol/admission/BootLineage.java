@@ -1,4 +1,4 @@
-package io.jangada.node.internal.protocol;
+package io.jangada.node.internal.protocol.admission;
 
 import io.jangada.node.boot.Boot;
 import io.jangada.node.boot.BootClaim;
@@ -11,10 +11,6 @@ import java.util.List;
 /** Tells from its boots which copy of a data directory a claim comes from. */
 final class BootLineage {
     private BootLineage() {}
-
-    static BootHistory first(long id) {
-        return new BootHistory(1, List.of(id));
-    }
 
     /** Returns the history after one more boot. */
     static BootHistory next(BootHistory history, long id) {

@@ -1,4 +1,4 @@
-package io.jangada.node.internal.protocol;
+package io.jangada.node.internal.protocol.admission;
 
 import io.jangada.node.boot.Boot;
 import io.jangada.node.boot.BootHistory;

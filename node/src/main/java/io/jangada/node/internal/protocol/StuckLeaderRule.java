@@ -1,4 +1,4 @@
-package io.jangada.node.internal.progress;
+package io.jangada.node.internal.protocol;
 
 import io.jangada.raft.ServerId;
 
@@ -10,49 +10,44 @@ import java.util.TreeMap;
  * past its obstacle for two election timeouts. An entry that is slow on every member therefore
  * moves no leadership, although some member always finishes it first.
  */
-public final class StuckLeaderRule {
+final class StuckLeaderRule {
     private static final int AHEAD_TIMEOUTS = 2;
 
-    private final FollowerReports reports;
-    private final long timeoutNanos;
     private final TreeMap<ServerId, Long> aheadSinceNanos = new TreeMap<>();
-
-    public StuckLeaderRule(FollowerReports reports, long electionTimeoutNanos) {
-        this.reports = reports;
-        this.timeoutNanos = electionTimeoutNanos;
-    }
 
     /**
      * Called at every tick. Returns the successors; none if the leader should stay.
      *
      * @param voters the other voters that respond; empty unless this member leads
      */
-    public List<ServerId> update(
-            long now,
-            ApplyMonitor own,
-            long appliedIndex,
-            long commitIndex,
-            List<ServerId> voters) {
-        if (!own.isBehind()) {
+    List<ServerId> update(ProtocolState state, boolean stuck, List<ServerId> voters) {
+        if (!state.facts.applyBehind()) {
             aheadSinceNanos.clear();
             return List.of();
         }
         // A leader that is stuck in a query or a snapshot may have applied everything.
-        long obstacle = Math.min(appliedIndex + 1, commitIndex);
+        long obstacle = Math.min(state.facts.appliedIndex() + 1, state.raft.status().commitIndex());
+        long now = state.now();
         List<ServerId> ahead =
-                voters.stream().filter(id -> reports.hasApplied(id, obstacle)).toList();
+                voters.stream().filter(id -> state.reports.hasApplied(id, obstacle)).toList();
         aheadSinceNanos.keySet().retainAll(ahead);
         ahead.forEach(id -> aheadSinceNanos.putIfAbsent(id, now));
-        if (!own.isStuck()) {
+        if (!stuck) {
             return List.of();
         }
         if (ahead.isEmpty()) {
             // An older release may be stuck too, but it never hands the leadership on for that.
-            return voters.stream().filter(reports::isUnsupported).toList();
+            return voters.stream().filter(state.reports::isUnsupported).toList();
         }
-        long leadNanos = AHEAD_TIMEOUTS * timeoutNanos;
+        long leadNanos = AHEAD_TIMEOUTS * state.timeoutNanos;
         return ahead.stream()
                 .filter(id -> now - aheadSinceNanos.getOrDefault(id, now) >= leadNanos)
                 .toList();
+    }
+
+    void transcribe(StateCodec codec) {
+        for (ServerId id : codec.servers(aheadSinceNanos.keySet())) {
+            aheadSinceNanos.put(id, codec.instant(aheadSinceNanos.getOrDefault(id, 0L)));
+        }
     }
 }

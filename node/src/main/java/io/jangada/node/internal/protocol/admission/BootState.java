@@ -1,4 +1,4 @@
-package io.jangada.node.internal.protocol;
+package io.jangada.node.internal.protocol.admission;
 
 import io.jangada.node.boot.Boot;
 import io.jangada.node.boot.BootClaim;
@@ -53,11 +53,7 @@ public record BootState(
     static final int OBJECTIONS_MAX = 32;
 
     /** The directory that a peer was last accepted with. */
-    public record PeerBoot(long readmission, long incarnation, Boot boot) {
-        static PeerBoot of(BootClaim claim) {
-            return new PeerBoot(claim.readmission(), claim.incarnation(), claim.history().latest());
-        }
-    }
+    public record PeerBoot(long readmission, long incarnation, Boot boot) {}
 
     public BootState {
         peers = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(peers));
@@ -83,7 +79,7 @@ public record BootState(
     /** The state after a start. {@code body} is the stored one, or null. */
     public static BootState afterBoot(@Nullable ByteBuffer body, long clusterId, long bootId) {
         if (body == null) {
-            return initial(clusterId, BootLineage.first(bootId));
+            return initial(clusterId, new BootHistory(1, List.of(bootId)));
         }
         BootState stored = decode(body);
         if (stored.clusterId() != clusterId) {
@@ -113,7 +109,8 @@ public record BootState(
     }
 
     public BootState afterAccepting(ServerId peer, BootClaim claim, boolean stillNewCluster) {
-        PeerBoot boot = PeerBoot.of(claim);
+        PeerBoot boot =
+                new PeerBoot(claim.readmission(), claim.incarnation(), claim.history().latest());
         return boot.equals(peers.get(peer)) && stillNewCluster == newCluster
                 ? this
                 : withPeer(peer, boot).withNewCluster(stillNewCluster);
@@ -122,11 +119,6 @@ public record BootState(
     /** Whether this directory has neither a log nor a re-admission. */
     public boolean isBlank(boolean emptyLog) {
         return emptyLog && readmission == 0;
-    }
-
-    /** Whether a peer objects to this empty directory, or to the cluster that it founded. */
-    public boolean isObjectedTo(boolean emptyLog) {
-        return (isBlank(emptyLog) || refused) && !objections.isEmpty();
     }
 
     public BootState withObjection(ServerId peer, Objection objection, boolean emptyLog) {
@@ -168,43 +160,23 @@ public record BootState(
                                         .equals(theirs.getOrDefault(own.getKey(), own.getValue())));
     }
 
-    BootState withNextBoot(long id) {
+    private BootState withOwn(BootHistory boots, long number, LogPosition at, boolean refuse) {
         return new BootState(
-                clusterId,
-                BootLineage.next(history, id),
-                readmission,
-                catchUp,
-                refused,
-                peers,
-                partners,
-                objections,
-                newCluster);
+                clusterId, boots, number, at, refuse, peers, partners, objections, newCluster);
+    }
+
+    BootState withNextBoot(long id) {
+        return withOwn(BootLineage.next(history, id), readmission, catchUp, refused);
     }
 
     public BootState asRefused() {
-        return new BootState(
-                clusterId,
-                history,
-                readmission,
-                catchUp,
-                true,
-                peers,
-                partners,
-                objections,
-                newCluster);
+        return withOwn(history, readmission, catchUp, true);
     }
 
     BootState asReadmitted(long number, LogPosition position) {
-        return new BootState(
-                clusterId,
-                history,
-                number,
-                position,
-                false,
-                peers,
-                partners,
-                new TreeMap<>(),
-                false);
+        return withOwn(history, number, position, false)
+                .withObjections(new TreeMap<>())
+                .withNewCluster(false);
     }
 
     BootState withPeer(ServerId peer, PeerBoot boot) {
@@ -213,29 +185,24 @@ public record BootState(
         if (next.size() > PEERS_MAX) {
             next.pollFirstEntry();
         }
-        return new BootState(
-                clusterId,
-                history,
-                readmission,
-                catchUp,
-                refused,
-                next,
-                partners,
-                objections,
-                newCluster);
+        return withPeers(next, partners);
     }
 
     public BootState withPartner(ServerId peer) {
         SortedSet<ServerId> next = new TreeSet<>(partners);
         next.add(peer);
+        return withPeers(peers, next);
+    }
+
+    private BootState withPeers(SequencedMap<ServerId, PeerBoot> all, SortedSet<ServerId> shared) {
         return new BootState(
                 clusterId,
                 history,
                 readmission,
                 catchUp,
                 refused,
-                peers,
-                next,
+                all,
+                shared,
                 objections,
                 newCluster);
     }

@@ -1,4 +1,4 @@
-package io.jangada.node.internal.repair;
+package io.jangada.node.internal.protocol;
 
 import io.jangada.node.internal.wire.RepairMessage.TurnRequest;
 import io.jangada.node.internal.wire.RepairMessage.TurnResponse;
@@ -8,31 +8,30 @@ import io.jangada.raft.Status;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Asks the leader for this member's turn to replace its state, and grants turns while this member
- * leads. Turns only keep members serving; no data depends on them. Owned by the driver.
+ * leads. Turns only keep members serving; no data depends on them.
  */
-final class RepairTurnExchange {
+final class RepairTurns {
     /** Election timeouts for which a turn outlasts its holder's last request. */
     private static final int HOLD_TIMEOUTS = 3;
 
     /** A leader that ignores this many requests runs a release without turns. */
     private static final int UNANSWERED_MAX = 10;
 
-    private final RepairPeers peers;
-    private final RepairTurns turns;
-    private final long timeoutNanos;
+    private final ProtocolState state;
+
+    /** The one member that this leader lets stop serving. */
+    private @Nullable ServerId holder;
 
     private @Nullable ServerId asked;
-    private long nextRequestNanos;
     private int unanswered;
     private boolean granted;
 
-    RepairTurnExchange(RepairPeers peers, long electionTimeoutNanos) {
-        this.peers = peers;
-        this.timeoutNanos = electionTimeoutNanos;
-        this.turns = new RepairTurns(HOLD_TIMEOUTS * electionTimeoutNanos);
+    RepairTurns(ProtocolState state) {
+        this.state = state;
     }
 
     /**
@@ -41,22 +40,23 @@ final class RepairTurnExchange {
      * @param serving whether the member still serves. One that does not asks a new leader first,
      *     and so keeps its turn
      */
-    void request(Status status, boolean serving, long now) {
+    void request(boolean serving, Set<ServerId> incapable) {
+        Status status = state.raft.status();
         ServerId leader = status.leader();
         if (!Objects.equals(leader, asked)) {
             release();
             asked = leader;
-            nextRequestNanos = serving ? now + timeoutNanos : now;
+            state.timers.start(RuleTimer.TURN_REQUEST, serving ? state.timeoutNanos : 0);
         }
-        if (leader == null || now - nextRequestNanos < 0) {
+        if (leader == null || state.timers.isRunning(RuleTimer.TURN_REQUEST)) {
             return;
         }
-        nextRequestNanos = now + timeoutNanos / 2;
+        state.timers.start(RuleTimer.TURN_REQUEST, state.timeoutNanos / 2);
         if (leader.equals(status.self())) {
-            granted = turns.tryGrant(leader, now);
-        } else if (!peers.isIncapable(leader)) {
+            granted = tryGrant(leader);
+        } else if (!incapable.contains(leader)) {
             unanswered = Math.min(UNANSWERED_MAX, unanswered + 1);
-            peers.send(leader, new TurnRequest());
+            state.send(leader, new TurnRequest());
         }
     }
 
@@ -71,8 +71,8 @@ final class RepairTurnExchange {
         return granted || unanswered == UNANSWERED_MAX;
     }
 
-    void onRequest(ServerId from, long now) {
-        peers.send(from, new TurnResponse(turns.tryGrant(from, now)));
+    void onRequest(ServerId from) {
+        state.send(from, new TurnResponse(tryGrant(from)));
     }
 
     void onResponse(ServerId from, TurnResponse response) {
@@ -80,5 +80,22 @@ final class RepairTurnExchange {
             unanswered = 0;
             granted = response.granted();
         }
+    }
+
+    /** Grants or renews the turn of {@code member}, unless another member has it. */
+    private boolean tryGrant(ServerId member) {
+        if (!member.equals(holder) && state.timers.isRunning(RuleTimer.TURN_HOLD)) {
+            return false;
+        }
+        holder = member;
+        state.timers.start(RuleTimer.TURN_HOLD, HOLD_TIMEOUTS * state.timeoutNanos);
+        return true;
+    }
+
+    void transcribe(StateCodec codec) {
+        holder = codec.server(holder);
+        asked = codec.server(asked);
+        unanswered = (int) codec.number(unanswered);
+        granted = codec.flag(granted);
     }
 }

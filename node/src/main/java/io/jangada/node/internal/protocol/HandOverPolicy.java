@@ -1,7 +1,6 @@
-package io.jangada.node.internal.leadership;
+package io.jangada.node.internal.protocol;
 
-import io.jangada.node.Config;
-import io.jangada.node.TransferOutcome;
+import io.jangada.node.internal.protocol.LeadershipTransfers.Motive;
 import io.jangada.raft.PeerStatus;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
@@ -11,15 +10,13 @@ import io.jangada.raft.Status;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
  * Decides when a leader transfers its leadership unasked: because it is unfit, or to a member with
- * a higher priority. Writes wait during a transfer, so both back off. Owned by the driver.
+ * a higher priority. Writes wait during a transfer, so both back off.
  */
-public final class HandOverPolicy {
+final class HandOverPolicy {
     /** The shortest time between two automatic transfer attempts. */
     private static final long BACKOFF_MIN_NANOS = 10_000_000_000L;
 
@@ -31,34 +28,40 @@ public final class HandOverPolicy {
     /** A leader with a bad disk or without a quorum gives up within two election timeouts. */
     private static final int SETTLED_TIMEOUTS = 3;
 
+    private final ProtocolState state;
     private final Raft raft;
     private final LeadershipTransfers transfers;
     private final ToIntFunction<ServerId> priority;
-    private final long settledNanos;
-    private long unfitTransferAtNanos;
+    private final StuckLeaderRule stuckLeader = new StuckLeaderRule();
     private long unfitBackoffNanos;
 
     /** The targets that this unfit leader has tried since the last backoff. */
     private final TreeSet<ServerId> triedTargets = new TreeSet<>();
 
-    /** The outcome of the latest of those attempts. */
-    private CompletableFuture<TransferOutcome> unfitTransfer = new CompletableFuture<>();
-
-    /** When this member became leader, or last tried to transfer to a higher priority. */
-    private long priorityWaitStartNanos;
+    /** Whether the latest of those attempts has timed out. */
+    private boolean declined;
 
     private long priorityBackoffNanos = BACKOFF_MIN_NANOS;
-
-    /** The last tick at which this member did not follow a leader with a higher priority. */
-    private long unsettledAtNanos;
-
     private boolean wasLeader;
 
-    public HandOverPolicy(Config config, Raft raft, LeadershipTransfers transfers) {
-        this.raft = raft;
-        this.transfers = transfers;
-        this.priority = config.priority();
-        this.settledNanos = SETTLED_TIMEOUTS * config.core().electionTimeoutMin();
+    HandOverPolicy(ProtocolState state) {
+        this.state = state;
+        this.raft = state.raft;
+        this.transfers = state.transfers;
+        this.priority = state.settings.priority();
+    }
+
+    /** Called at each tick, with whether damage makes another member the better leader. */
+    void review(ProtocolInput.FitnessReviewed own, boolean damaged) {
+        state.reports.poll(raft.status().commitIndex());
+        List<ServerId> voters = transfers.respondingVoters();
+        List<ServerId> ahead = stuckLeader.update(state, own.applyStuck(), voters);
+        boolean unfit = state.facts.diskFull() || damaged || own.exportsFail();
+        transfers.update();
+        transferIfUnfit(
+                unfit || own.diskBehind() ? voters : ahead,
+                !unfit && !state.facts.diskSlow() && !state.facts.applyBehind());
+        transferToHigherPriority();
     }
 
     /**
@@ -69,7 +72,7 @@ public final class HandOverPolicy {
      *
      * @param successors the voters that may take over; empty if this member should stay
      */
-    public void transferIfUnfit(List<ServerId> successors, boolean healthy, long now) {
+    private void transferIfUnfit(List<ServerId> successors, boolean healthy) {
         if (healthy) {
             unfitBackoffNanos = 0;
         }
@@ -77,24 +80,15 @@ public final class HandOverPolicy {
             return;
         }
         boolean newRound =
-                unfitBackoffNanos == 0 || now - unfitTransferAtNanos >= unfitBackoffNanos;
+                unfitBackoffNanos == 0 || !state.timers.isRunning(RuleTimer.UNFIT_BACKOFF);
         if (newRound) {
             triedTargets.clear();
-        } else if (!(unfitTransfer.getNow(null) instanceof TransferOutcome.Failed)) {
+        } else if (!declined) {
             return;
         }
-        transfers.offer(
-                transfers.byLog(
-                        successors.stream().filter(Predicate.not(triedTargets::contains)).toList()),
-                now,
-                (to, outcome) -> {
-                    triedTargets.add(to);
-                    unfitTransfer = outcome;
-                    unfitTransferAtNanos = now;
-                    if (newRound) {
-                        unfitBackoffNanos = doubled(unfitBackoffNanos);
-                    }
-                });
+        List<ServerId> untried =
+                successors.stream().filter(id -> !triedTargets.contains(id)).toList();
+        transfers.offer(transfers.byLog(untried), newRound ? Motive.UNFIT : Motive.STILL_UNFIT);
     }
 
     /**
@@ -102,30 +96,43 @@ public final class HandOverPolicy {
      * be unable to win or to keep leadership, so the backoff doubles after each attempt, until such
      * a voter has kept it.
      */
-    public void transferToHigherPriority(long now) {
+    private void transferToHigherPriority() {
         Status status = raft.status();
         ServerId leader = status.leader();
         if (leader == null || !outranks(leader, status.self())) {
-            unsettledAtNanos = now;
-        } else if (now - unsettledAtNanos >= settledNanos) {
+            state.timers.start(RuleTimer.PRIORITY_SETTLED, SETTLED_TIMEOUTS * state.timeoutNanos);
+        } else if (!state.timers.isRunning(RuleTimer.PRIORITY_SETTLED)) {
             priorityBackoffNanos = BACKOFF_MIN_NANOS;
         }
         boolean isLeader = status.role() == Standing.LEADER;
         if (isLeader && !wasLeader) {
-            priorityWaitStartNanos = now;
+            state.timers.start(RuleTimer.PRIORITY_BACKOFF, priorityBackoffNanos);
         }
         wasLeader = isLeader;
         if (isLeader
-                && now - priorityWaitStartNanos >= priorityBackoffNanos
+                && !state.timers.isRunning(RuleTimer.PRIORITY_BACKOFF)
                 && !transfers.isBusy()) {
-            transfers.offer(
-                    preferredVoters(status),
-                    now,
-                    (to, outcome) -> {
-                        priorityBackoffNanos = doubled(priorityBackoffNanos);
-                        priorityWaitStartNanos = now;
-                    });
+            transfers.offer(preferredVoters(status), Motive.PRIORITY);
         }
+    }
+
+    /** A transfer has found its target. The backoff counts from the offer. */
+    void onStarted(Motive motive, ServerId to, long waitedNanos) {
+        if (motive == Motive.PRIORITY) {
+            priorityBackoffNanos = doubled(priorityBackoffNanos);
+            state.timers.start(RuleTimer.PRIORITY_BACKOFF, priorityBackoffNanos - waitedNanos);
+        } else if (motive != Motive.REQUESTED) {
+            triedTargets.add(to);
+            declined = false;
+            if (motive == Motive.UNFIT) {
+                unfitBackoffNanos = doubled(unfitBackoffNanos);
+            }
+            state.timers.start(RuleTimer.UNFIT_BACKOFF, unfitBackoffNanos - waitedNanos);
+        }
+    }
+
+    void onTimedOut(Motive motive) {
+        declined |= motive == Motive.UNFIT || motive == Motive.STILL_UNFIT;
     }
 
     private List<ServerId> preferredVoters(Status status) {
@@ -145,5 +152,14 @@ public final class HandOverPolicy {
 
     private static long doubled(long backoffNanos) {
         return Math.clamp(2 * backoffNanos, BACKOFF_MIN_NANOS, BACKOFF_MAX_NANOS);
+    }
+
+    void transcribe(StateCodec codec) {
+        stuckLeader.transcribe(codec);
+        unfitBackoffNanos = codec.number(unfitBackoffNanos);
+        triedTargets.addAll(codec.servers(triedTargets));
+        declined = codec.flag(declined);
+        priorityBackoffNanos = codec.number(priorityBackoffNanos);
+        wasLeader = codec.flag(wasLeader);
     }
 }

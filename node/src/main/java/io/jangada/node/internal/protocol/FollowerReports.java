@@ -1,0 +1,179 @@
+package io.jangada.node.internal.protocol;
+
+import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.internal.wire.ProgressMessage;
+import io.jangada.node.internal.wire.ProgressMessage.Report;
+import io.jangada.node.internal.wire.ProgressMessage.Request;
+import io.jangada.node.internal.wire.ProgressMessage.Unsupported;
+import io.jangada.raft.PeerStatus;
+import io.jangada.raft.ServerId;
+
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * What the leader knows of its followers' state machines. It asks a follower once per heartbeat
+ * interval while that has entries to apply, and otherwise once per election timeout.
+ */
+final class FollowerReports {
+    /**
+     * What a member must show before it gets a vote or the leadership: that it has applied {@code
+     * index}, in a response to the request {@code sequence} or a later one.
+     */
+    record Barrier(long index, long sequence, long startNanos) {
+        static final Barrier NONE = new Barrier(0, 0, 0);
+
+        Barrier transcribe(StateCodec codec) {
+            return codec.flag(sequence > 0)
+                    ? new Barrier(
+                            codec.number(index), codec.number(sequence), codec.instant(startNanos))
+                    : NONE;
+        }
+    }
+
+    private static final class Follower {
+        long askedSequence;
+        long askedAtNanos;
+
+        /** Responses up to this one are outdated, or stem from before a connection changed. */
+        long seenSequence;
+
+        long appliedIndex = -1;
+        boolean behind;
+        boolean unsupported;
+    }
+
+    /** Stands for a peer that was not asked, and never changes. */
+    private static final Follower UNASKED = new Follower();
+
+    private final ProtocolState state;
+    private final TreeMap<ServerId, Follower> followers = new TreeMap<>();
+    private long lastSequence;
+    private Barrier newestBarrier = Barrier.NONE;
+
+    FollowerReports(ProtocolState state) {
+        this.state = state;
+    }
+
+    void onLeaderChanged() {
+        followers.clear();
+        newestBarrier = Barrier.NONE;
+    }
+
+    /** The peer may have restarted, and with another release. */
+    void onConnectionChanged(ServerId peer) {
+        followers.remove(peer);
+    }
+
+    void onMessage(ServerId from, ProgressMessage message) {
+        Follower follower = follower(from);
+        if (message instanceof Request(long term, long sequence)) {
+            boolean behind = state.facts.applyBehind() || state.isBlocked();
+            send(
+                    from,
+                    state.settings.shortcuts()
+                            ? new Report(term, sequence, state.facts.appliedIndex(), behind)
+                            : new Unsupported(term, sequence));
+        } else if (message.term() == state.raft.status().currentTerm()
+                && message.sequence() <= follower.askedSequence
+                && message.sequence() > follower.seenSequence) {
+            follower.seenSequence = message.sequence();
+            follower.appliedIndex = message instanceof Report report ? report.appliedIndex() : -1;
+            follower.behind = message instanceof Report report && report.behind();
+            follower.unsupported = message instanceof Unsupported;
+        }
+    }
+
+    private void send(ServerId to, ProgressMessage message) {
+        state.emit(new ProtocolOutput.Send(to, new PeerMessage.Progress(message)));
+    }
+
+    /** Sends the requests that are due. Called at every tick. */
+    void poll(long commitIndex) {
+        List<PeerStatus> peers = state.raft.peers();
+        followers.keySet().retainAll(peers.stream().map(PeerStatus::peer).toList());
+        for (PeerStatus peer : peers) {
+            ServerId id = peer.peer();
+            if (!peer.heard() || isUnsupported(id)) {
+                continue;
+            }
+            Follower follower = followers.computeIfAbsent(id, ignored -> new Follower());
+            if (follower.askedSequence == 0) {
+                follower.seenSequence = lastSequence;
+            } else if (state.now() - follower.askedAtNanos < intervalNanos(id, commitIndex)) {
+                continue;
+            }
+            follower.askedSequence = ++lastSequence;
+            follower.askedAtNanos = state.now();
+            send(id, new Request(state.raft.status().currentTerm(), lastSequence));
+        }
+    }
+
+    private long intervalNanos(ServerId peer, long commitIndex) {
+        if (!isExpired(newestBarrier) && !hasPassed(peer, newestBarrier)) {
+            return 0;
+        }
+        return hasApplied(peer, commitIndex)
+                ? state.timeoutNanos
+                : state.settings.core().heartbeat();
+    }
+
+    /** Asks the followers now, and at every tick until they have passed the returned barrier. */
+    Barrier raiseBarrier(long index) {
+        newestBarrier = new Barrier(index, lastSequence + 1, state.now());
+        poll(index);
+        return newestBarrier;
+    }
+
+    /** A member that needs an election timeout to pass a barrier is behind. */
+    boolean isExpired(Barrier barrier) {
+        return barrier.sequence() == 0 || state.now() - barrier.startNanos() >= state.timeoutNanos;
+    }
+
+    /** A member of an older release passes every barrier. */
+    boolean hasPassed(ServerId peer, Barrier barrier) {
+        return isUnsupported(peer)
+                || (hasResponded(peer, barrier) && hasApplied(peer, barrier.index()));
+    }
+
+    boolean hasResponded(ServerId peer, Barrier barrier) {
+        return (appliedIndex(peer) >= 0 || follower(peer).unsupported)
+                && follower(peer).seenSequence >= barrier.sequence();
+    }
+
+    /** Whether {@code peer} last reported that it has applied {@code index} and is not behind. */
+    boolean hasApplied(ServerId peer, long index) {
+        return appliedIndex(peer) >= index && !isBehind(peer);
+    }
+
+    boolean isBehind(ServerId peer) {
+        return follower(peer).behind;
+    }
+
+    boolean isUnsupported(ServerId peer) {
+        return !state.settings.shortcuts() || follower(peer).unsupported;
+    }
+
+    /** The applied index that {@code peer} last reported, or -1 if there is none. */
+    long appliedIndex(ServerId peer) {
+        return follower(peer).appliedIndex;
+    }
+
+    private Follower follower(ServerId peer) {
+        return followers.getOrDefault(peer, UNASKED);
+    }
+
+    void transcribe(StateCodec codec) {
+        lastSequence = codec.number(lastSequence);
+        newestBarrier = newestBarrier.transcribe(codec);
+        for (ServerId id : codec.servers(followers.keySet())) {
+            Follower each = followers.computeIfAbsent(id, ignored -> new Follower());
+            each.askedSequence = codec.number(each.askedSequence);
+            each.askedAtNanos = codec.instant(each.askedAtNanos);
+            each.seenSequence = codec.number(each.seenSequence);
+            each.appliedIndex = codec.number(each.appliedIndex);
+            each.behind = codec.flag(each.behind);
+            each.unsupported = codec.flag(each.unsupported);
+        }
+    }
+}
