@@ -259,8 +259,8 @@ public final class MemoryAccount {
             }
             reservation.closed = close;
             endWait(reservation, /* served= */ false);
-            if (close && reservation.lane.large && reservation.lane.kind == MemoryKind.RESPONSES) {
-                reservation.lane.onResponseEnded(
+            if (bytes == 0 && reservation.lane.large) {
+                reservation.lane.onReleased(
                         reservation.client, nanoClock.getAsLong() - reservation.resizedNanos);
             }
             move(reservation, bytes);

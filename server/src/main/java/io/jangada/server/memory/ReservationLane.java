@@ -21,9 +21,9 @@ import java.util.concurrent.TimeUnit;
  * has got its turn. Until the queue is empty, the newest waiters then get every second turn, and
  * further turns while they hold less than half of the lane (adaptive LIFO).
  *
- * <p>Equal bytes are not equal time: a reader that stalls holds a response far longer than one that
- * reads. Once a response was slow, each prompt one therefore passes a bonus turn to its client's
- * next waiter. At most every second turn is a bonus turn.
+ * <p>Equal bytes are not equal time: a client that stalls holds its memory far longer than one that
+ * sends or reads. Once a holder was slow, each prompt one therefore passes a bonus turn to its
+ * client's next waiter. At most every second turn is a bonus turn.
  */
 final class ReservationLane {
     private static final long PROMPT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
@@ -105,7 +105,7 @@ final class ReservationLane {
         lifoEnabled = !waiters.isEmpty();
     }
 
-    void onResponseEnded(ClientMemory client, long heldNanos) {
+    void onReleased(ClientMemory client, long heldNanos) {
         if (heldNanos > PROMPT_NANOS_MAX) {
             bonusEnabled = !waiters.isEmpty();
         } else if (bonusEnabled && client.waiterCounts[index] > 0) {
@@ -123,7 +123,7 @@ final class ReservationLane {
     }
 
     boolean isLifoTurn() {
-        return lifoEnabled && (!lastTurnWasLifo || lifoBytes < usedBytes / 2);
+        return lifoEnabled && !isBonusTurn() && (!lastTurnWasLifo || lifoBytes < usedBytes / 2);
     }
 
     @Nullable Waiter next() {
@@ -180,7 +180,7 @@ final class ReservationLane {
     /** A client is not charged for a fair turn that it did not get. */
     void dequeue(Waiter waiter, boolean served) {
         if (served) {
-            lastTurnWasLifo = isLifoTurn();
+            lastTurnWasLifo = isBonusTurn() ? lastTurnWasLifo : isLifoTurn();
             lastTurnWasBonus = isBonusTurn();
         }
         remove(waiter);

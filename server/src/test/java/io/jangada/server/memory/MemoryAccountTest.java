@@ -9,6 +9,8 @@ import static io.jangada.server.memory.MemoryKind.UPLOADS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -57,24 +59,25 @@ final class MemoryAccountTest {
         assertThat(usedBytes()).isEqualTo(128 * MIB);
     }
 
-    @Test
-    void promptReaderGetsEverySecondTurnAmongStalledOnes() {
-        Reservation stalled = hold(RESPONSES, MIB);
-        fill(RESPONSES, MIB);
-        ClientMemory reader = account.newClient();
+    @ParameterizedTest
+    @EnumSource(names = {"RESPONSES", "UPLOADS"})
+    void promptClientGetsEverySecondTurnAmongStalledOnes(MemoryKind kind) {
+        Reservation stalled = hold(kind, MIB);
+        fill(kind, MIB);
+        ClientMemory prompt = account.newClient();
         List<Reservation> served = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            Reservation next = i < 10 ? reader.newReservation(RESPONSES) : empty(RESPONSES);
+            Reservation next = i < 10 ? prompt.newReservation(kind) : empty(kind);
             assertThat(next.resizeOrWait(MIB, () -> served.add(next))).isFalse();
         }
 
         for (Reservation holder = stalled; served.size() < 20; holder = served.getLast()) {
-            nowNanos += holder.client.equals(reader) ? 1_000_000 : 3_000_000_000L;
+            nowNanos += holder.client.equals(prompt) ? 1_000_000 : 3_000_000_000L;
             holder.close();
         }
 
-        assertThat(served.subList(0, 10)).filteredOn(each -> each.client.equals(reader)).hasSize(6);
-        assertThat(served).filteredOn(each -> each.client.equals(reader)).hasSize(10);
+        assertThat(served.subList(0, 10)).filteredOn(each -> each.client.equals(prompt)).hasSize(6);
+        assertThat(served).filteredOn(each -> each.client.equals(prompt)).hasSize(10);
     }
 
     @Test
