@@ -3,7 +3,6 @@ package io.jangada.database;
 import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotReader;
 import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
-import io.jangada.kv.EventOrder;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.auth.AuthStore;
@@ -38,13 +37,10 @@ public final class RaisedImage implements Image {
             throw new IllegalArgumentException("the revision bump must be positive, was " + by);
         }
         this.source = source;
+        // The sink drops the event orders, because the new compact revision has no events.
         this.reader =
                 new StoreSnapshotReader(
                         new StoreSnapshotReader.Sink() {
-                            @Override
-                            public void eventOrder(EventOrder order) {
-                                // The new compact revision has no events.
-                            }
 
                             @Override
                             public void auth(AuthStore.State state) {
@@ -71,9 +67,8 @@ public final class RaisedImage implements Image {
 
                             @Override
                             public void version(KeyValue version) {
-                                KeyValue before = newest;
-                                if (before != null && !before.key().equals(version.key())) {
-                                    flush(before);
+                                if (newest != null && !newest.key().equals(version.key())) {
+                                    writeNewest();
                                 }
                                 newest = version;
                             }
@@ -88,18 +83,15 @@ public final class RaisedImage implements Image {
     public static long raised(long revision, long by) {
         if (by > Long.MAX_VALUE / 2 - revision) {
             throw new IllegalArgumentException(
-                    "revision "
-                            + revision
-                            + " cannot be bumped by "
-                            + by
-                            + ": the result is too large");
+                    "revision %s cannot be bumped by %s: the result is too large"
+                            .formatted(revision, by));
         }
         return revision + by;
     }
 
-    private void flush(KeyValue last) {
-        if (!last.isTombstone()) {
-            writer.version(last);
+    private void writeNewest() {
+        if (newest != null && !newest.isTombstone()) {
+            writer.version(newest);
         }
     }
 
@@ -112,10 +104,7 @@ public final class RaisedImage implements Image {
                 continue;
             }
             reader.end();
-            KeyValue last = newest;
-            if (last != null) {
-                flush(last);
-            }
+            writeNewest();
             writer.end();
             ended = true;
         }

@@ -4,6 +4,7 @@ import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -31,11 +32,9 @@ final class PeerAlarms {
     }
 
     List<ServerId> raised() {
-        return latest.keySet().stream().filter(this::isRaised).toList();
-    }
-
-    private boolean isRaised(ServerId member) {
-        Alarm alarm = latest.get(member);
-        return alarm != null && alarm.raised;
+        return latest.entrySet().stream()
+                .filter(each -> each.getValue().raised)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 }

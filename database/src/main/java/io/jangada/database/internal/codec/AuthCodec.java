@@ -11,7 +11,6 @@ import io.jangada.raft.Bytes;
 
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -206,12 +205,12 @@ public final class AuthCodec {
         long revision = from.unsigned();
         TreeMap<String, User> users = new TreeMap<>();
         for (int left = from.count(); left > 0; left--) {
-            String name = readSortedName(from, users);
+            String name = readSortedName(from, users.navigableKeySet());
             users.put(name, new User(readText(from), readRoles(from)));
         }
         TreeMap<String, List<Permission>> permissions = new TreeMap<>();
         for (int left = from.count(); left > 0; left--) {
-            String role = readSortedName(from, permissions);
+            String role = readSortedName(from, permissions.navigableKeySet());
             permissions.put(role, from.list(() -> readPermission(from)));
         }
         State state = new State(enabled, revision, users, permissions);
@@ -222,18 +221,17 @@ public final class AuthCodec {
     }
 
     private static SortedSet<String> readRoles(FieldDecoder from) {
-        SortedMap<String, String> roles = new TreeMap<>();
+        SortedSet<String> roles = new TreeSet<>();
         for (int left = from.count(); left > 0; left--) {
-            String role = readSortedName(from, roles);
-            roles.put(role, role);
+            roles.add(readSortedName(from, roles));
         }
-        return new TreeSet<>(roles.keySet());
+        return roles;
     }
 
     /** Reads a name, and checks that it sorts after those read so far. */
-    private static String readSortedName(FieldDecoder from, SortedMap<String, ?> before) {
+    private static String readSortedName(FieldDecoder from, SortedSet<String> before) {
         String name = readText(from);
-        if (!before.isEmpty() && before.lastKey().compareTo(name) >= 0) {
+        if (!before.isEmpty() && before.last().compareTo(name) >= 0) {
             throw from.malformed("names are not in ascending order");
         }
         return name;

@@ -35,7 +35,9 @@ final class ParkedEventOrders implements StoreRestorer.EventOrderQueue {
         value.putLong(order.revision());
         order.runs().forEach(run -> value.putInt(run.firstRank()).putInt(run.length()));
         batch.put(Table.METADATA, key(count++), value.array());
-        writeIfFull();
+        if (batch.writes().size() >= BATCH_RECORDS || batch.bytes() >= BATCH_BYTES) {
+            write();
+        }
     }
 
     @Override
@@ -66,12 +68,6 @@ final class ParkedEventOrders implements StoreRestorer.EventOrderQueue {
 
     private static byte[] key(long number) {
         return ByteBuffer.allocate(1 + Long.BYTES).put(PREFIX).putLong(number).array();
-    }
-
-    private void writeIfFull() {
-        if (batch.writes().size() >= BATCH_RECORDS || batch.bytes() >= BATCH_BYTES) {
-            write();
-        }
     }
 
     private void write() {

@@ -54,10 +54,9 @@ final class SalvageAttempt implements AutoCloseable {
         for (long done = 0; !readable && done < bytes; ) {
             KeyValue version = trial.next();
             readable = version == null;
-            done +=
-                    version == null
-                            ? 0
-                            : (long) VERSION_BYTES + version.key().size() + version.value().size();
+            if (version != null) {
+                done += (long) VERSION_BYTES + version.key().size() + version.value().size();
+            }
         }
         return readable && copy.step(bytes);
     }

@@ -27,7 +27,7 @@ public final class StoreSnapshotReader {
      * leases, the versions.
      */
     public interface Sink {
-        void eventOrder(EventOrder order);
+        default void eventOrder(EventOrder order) {}
 
         default void auth(AuthStore.State state) {}
 
