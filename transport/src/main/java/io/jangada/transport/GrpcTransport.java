@@ -105,9 +105,7 @@ public final class GrpcTransport implements Transport {
         this.settings = settings;
         this.peers = new PeerDirectory(settings, warnings, host.clock()::now);
         this.helloExchange = new HelloExchange(settings, peers, incarnations, bootGuard);
-        if (host.clusterToken() != null) {
-            helloExchange.setClusterToken(host.clusterToken());
-        }
+        helloExchange.setClusterToken(host.clusterToken());
     }
 
     @Override

@@ -218,7 +218,7 @@ final class PeerTlsTest {
             PeerDirectory directory =
                     new PeerDirectory(settingsB, TestTransport.WARNINGS, now::get);
             directory.updateMembers(members(1), 5, members(1));
-            HelloExchange verifier = new HelloExchange(settingsB, directory, b);
+            HelloExchange verifier = new HelloExchange(settingsB, directory, b, null);
             assertThat(verifier.verify(helloFrom(1, 5), certificate(1)))
                     .isInstanceOf(HelloExchange.Accepted.class);
             assertThat(verifier.verify(helloFrom(4, 6), certificate(4)))
@@ -264,7 +264,7 @@ final class PeerTlsTest {
             PeerDirectory directory =
                     new PeerDirectory(settingsA, TestTransport.WARNINGS, System::nanoTime);
             directory.updateMembers(members(host), index, members(host));
-            return new HelloExchange(settingsA, directory, a)
+            return new HelloExchange(settingsA, directory, a, null)
                     .helloHeaders(TestTransport.id(2), ConnectionType.CONTROL, 150);
         }
     }

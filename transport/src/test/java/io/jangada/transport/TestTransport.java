@@ -95,7 +95,10 @@ public final class TestTransport implements Transport.Receiver, Incarnations, Au
     public static HelloExchange newHelloExchange(
             TransportSettings settings, Incarnations incarnations) {
         return new HelloExchange(
-                settings, new PeerDirectory(settings, WARNINGS, System::nanoTime), incarnations);
+                settings,
+                new PeerDirectory(settings, WARNINGS, System::nanoTime),
+                incarnations,
+                null);
     }
 
     /** Records a new boot of the member in {@code directory}. */

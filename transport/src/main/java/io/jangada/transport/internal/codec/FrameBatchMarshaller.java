@@ -87,8 +87,7 @@ enum FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBatch> {
 
         @Override
         public int read(byte[] target, int offset, int length) {
-            throw new UnsupportedOperationException(
-                    "a frame batch supports only drainTo, not read");
+            return read();
         }
 
         private static void write(EncodedFrame encoded, ChunkedWriter writer) throws IOException {

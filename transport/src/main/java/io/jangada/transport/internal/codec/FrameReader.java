@@ -61,10 +61,8 @@ public final class FrameReader {
         long sender = in.getLong();
         if (sender != from.value()) {
             throw new Malformed(
-                    "the batch names sender "
-                            + Long.toHexString(sender)
-                            + ", but the stream's hello named "
-                            + from);
+                    "the batch names sender %x, but the stream's hello named %s"
+                            .formatted(sender, from));
         }
     }
 
@@ -77,11 +75,8 @@ public final class FrameReader {
                 || length > in.remaining()
                 || length > limits.frameBytesMax() - 4) {
             throw new Malformed(
-                    "a frame has an invalid length of "
-                            + length
-                            + " bytes, with "
-                            + in.remaining()
-                            + " bytes left in the batch");
+                    "a frame has an invalid length of %s bytes, with %s bytes left in the batch"
+                            .formatted(length, in.remaining()));
         }
         int end = in.position() + length;
         long group = in.getLong();
@@ -102,13 +97,8 @@ public final class FrameReader {
         int rest = end - in.position();
         if (sizes.total() + (long) sizes.count() * PeerProtocol.PAYLOAD_HEADER_BYTES != rest) {
             throw new Malformed(
-                    "a message declares "
-                            + sizes.count()
-                            + " payloads of "
-                            + sizes.total()
-                            + " bytes, but its frame has "
-                            + rest
-                            + " bytes left");
+                    "a message declares %s payloads of %s bytes, but its frame has %s bytes left"
+                            .formatted(sizes.count(), sizes.total(), rest));
         }
         if (sizes.count() == 0) {
             return List.of();

@@ -71,9 +71,7 @@ public final class ConnectionGroup {
     }
 
     private void drain() {
-        for (OutboundConnection connection : connections.values()) {
-            connection.drain();
-        }
+        connections.values().forEach(OutboundConnection::drain);
     }
 
     public void close() {

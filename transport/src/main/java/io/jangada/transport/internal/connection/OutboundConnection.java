@@ -7,12 +7,12 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport.Receiver;
 import io.jangada.node.boot.Ruling;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerSockets;
@@ -31,6 +31,7 @@ import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.GrpcVersions;
 import io.jangada.transport.internal.socket.HostResolver;
 import io.jangada.transport.internal.socket.TransportHost;
+import io.jangada.transport.internal.socket.UnaryCall;
 
 import org.jspecify.annotations.Nullable;
 
@@ -249,11 +250,7 @@ public final class OutboundConnection {
         Address address = addresses.get(attempts++ % addresses.size());
         Attempt next;
         try {
-            next =
-                    new Attempt(
-                            address,
-                            GrpcSockets.peerChannelBuilder(settings, address, sockets, loop)
-                                    .build());
+            next = new Attempt(address);
         } catch (RuntimeException e) {
             LOG.log(Level.WARNING, "cannot connect to peer " + peer + " at " + address, e);
             if (type == ConnectionType.CONTROL) {
@@ -263,10 +260,13 @@ public final class OutboundConnection {
             return;
         }
         attempt = next;
-        next.call.start(
-                next, helloExchange.helloHeaders(peer, type, receiver.electionTimeoutMillis()));
+        next.call.start(next, hello());
         next.call.request(1);
         schedule(next::onConnectTimeout, limits.connectTimeout().toNanos());
+    }
+
+    private Metadata hello() {
+        return helloExchange.helloHeaders(peer, type, receiver.electionTimeoutMillis());
     }
 
     /** Sends queued frames for as long as gRPC's flow control allows. Runs on the event loop. */
@@ -460,9 +460,9 @@ public final class OutboundConnection {
         private boolean accepted;
         private boolean timedOut;
 
-        Attempt(Address address, ManagedChannel channel) {
+        Attempt(Address address) {
             this.address = address;
-            this.channel = channel;
+            this.channel = GrpcSockets.peerChannelBuilder(settings, address, sockets, loop).build();
             this.call = channel.newCall(PeerProtocol.FRAMES, CallOptions.DEFAULT);
         }
 
@@ -479,18 +479,23 @@ public final class OutboundConnection {
         void ask(Bytes request, long timeoutNanos, Consumer<@Nullable Bytes> callback) {
             Channel withHello =
                     ClientInterceptors.intercept(
-                            channel,
-                            MetadataUtils.newAttachHeadersInterceptor(
-                                    helloExchange.helloHeaders(
-                                            peer, type, receiver.electionTimeoutMillis())));
+                            channel, MetadataUtils.newAttachHeadersInterceptor(hello()));
             CallOptions options =
                     CallOptions.DEFAULT
                             .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
                             .withMaxInboundMessageSize(PeerProtocol.messageBytesMax(limits));
-            ClientCalls.asyncUnaryCall(
+            UnaryCall.start(
                     withHello.newCall(PeerProtocol.ASK, options),
                     PeerMessages.encodeContent(request),
-                    new AskResponseObserver(callback));
+                    answer -> callback.accept(contentOf(answer)));
+        }
+
+        private static @Nullable Bytes contentOf(@Nullable Bytes answer) {
+            try {
+                return answer == null ? null : PeerMessages.decodeContent(answer);
+            } catch (Malformed malformed) {
+                return null;
+            }
         }
 
         void onConnectTimeout() {

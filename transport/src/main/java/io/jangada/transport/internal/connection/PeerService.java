@@ -189,9 +189,7 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
      * incarnation recorded.
      */
     public void endOutdatedStreams() {
-        for (InboundStream each : streams.values()) {
-            each.endIfOutOfDate();
-        }
+        streams.values().forEach(InboundStream::endIfOutOfDate);
     }
 
     @Override
@@ -238,10 +236,9 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
         }
         warnings.warn(
                 refused.description(),
-                "refused the peer at "
-                        + address(call)
-                        + ": "
-                        + HandshakeErrors.forRefuser(refused.description()));
+                "refused the peer at %s: %s"
+                        .formatted(
+                                address(call), HandshakeErrors.forRefuser(refused.description())));
         helloExchange.founding().addTo(trailers);
         if (refused.removed()) {
             trailers.put(HelloExchange.REMOVED_TRAILER, "yes");
@@ -353,12 +350,8 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
                 frames = FrameReader.read(bytes, hello.from(), limits);
             } catch (Malformed malformed) {
                 warnings.warn(
-                        "closed the connection of peer "
-                                + hello.from()
-                                + " at "
-                                + address(call)
-                                + ": "
-                                + malformed.what());
+                        "closed the connection of peer %s at %s: %s"
+                                .formatted(hello.from(), address(call), malformed.what()));
                 end(Status.INVALID_ARGUMENT.withDescription(malformed.what()));
                 return;
             }

@@ -199,27 +199,21 @@ public record BootExchange(ServerId self, @Nullable BootGuard guard) {
      */
     public static Metadata trailers(@Nullable Ruling ruling) {
         ProtoWriter wire = new ProtoWriter();
+        ProtoWriter fields = new ProtoWriter();
         Metadata trailers = new Metadata();
         if (ruling instanceof Ruling.Refused(var cause, long readmission, boolean byLeader)) {
-            wire.message(
-                    1,
-                    new ProtoWriter()
-                            .uint32(1, CAUSES.indexOf(cause) + 1)
-                            .uint64(2, readmission)
-                            .bool(3, byLeader)
-                            .toBytes());
+            int code = CAUSES.indexOf(cause) + 1;
+            fields.uint32(1, code).uint64(2, readmission).bool(3, byLeader);
+            wire.message(1, fields.toBytes());
         } else if (ruling instanceof Ruling.Readmitted(var readmission, var catchUp)) {
-            wire.message(
-                    2,
-                    new ProtoWriter()
-                            .uint64(1, readmission.number())
-                            .fixed64(2, readmission.incarnation())
-                            .uint64(3, readmission.boot().epoch())
-                            .fixed64(4, readmission.boot().id())
-                            .bool(5, readmission.otherIncarnation())
-                            .uint64(6, catchUp.index())
-                            .uint64(7, catchUp.term())
-                            .toBytes());
+            fields.uint64(1, readmission.number())
+                    .fixed64(2, readmission.incarnation())
+                    .uint64(3, readmission.boot().epoch())
+                    .fixed64(4, readmission.boot().id())
+                    .bool(5, readmission.otherIncarnation())
+                    .uint64(6, catchUp.index())
+                    .uint64(7, catchUp.term());
+            wire.message(2, fields.toBytes());
         } else {
             return trailers;
         }

@@ -5,6 +5,7 @@ import io.jangada.node.boot.RefusalAdvice;
 import io.jangada.raft.ServerId;
 
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -125,25 +126,23 @@ public final class HandshakeErrors {
 
     /** The message for the log of the member that refuses. */
     public static String forRefuser(String description) {
-        String line = RateLimitedLog.sanitize(description);
-        for (Kind kind : KINDS) {
-            Matcher matcher = kind.description().matcher(line);
-            if (matcher.matches()) {
-                return matcher.replaceFirst("$0; " + kind.nextStep());
-            }
-        }
-        return line;
+        return explain(description, kind -> "$0", "%s");
     }
 
     /** The message for the log of the member that was refused. */
     public static String forRefused(String description) {
+        return explain(description, Kind::forRefused, "the peer answered \"%s\"");
+    }
+
+    private static String explain(
+            String description, Function<Kind, String> cause, String formatOfUnknown) {
         String line = RateLimitedLog.sanitize(description);
         for (Kind kind : KINDS) {
             Matcher matcher = kind.description().matcher(line);
             if (matcher.matches()) {
-                return matcher.replaceFirst(kind.forRefused() + "; " + kind.nextStep());
+                return matcher.replaceFirst(cause.apply(kind) + "; " + kind.nextStep());
             }
         }
-        return "the peer answered \"" + line + "\"";
+        return formatOfUnknown.formatted(line);
     }
 }

@@ -26,13 +26,12 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Builds this member's hello, the handshake header of every peer call, and decides whether to
@@ -66,11 +65,6 @@ public final class HelloExchange {
     private volatile @Nullable Receiver member;
 
     public HelloExchange(
-            TransportSettings settings, PeerDirectory peers, Incarnations incarnations) {
-        this(settings, peers, incarnations, null);
-    }
-
-    public HelloExchange(
             TransportSettings settings,
             PeerDirectory peers,
             Incarnations incarnations,
@@ -95,7 +89,7 @@ public final class HelloExchange {
         return founding;
     }
 
-    public void setClusterToken(String token) {
+    public void setClusterToken(@Nullable String token) {
         clusterToken = token;
     }
 
@@ -148,12 +142,9 @@ public final class HelloExchange {
     public record Refused(
             String description, boolean removed, @Nullable Ruling ruling, @Nullable ServerId from)
             implements Verdict {
-        Refused(String description, boolean removed) {
-            this(description, removed, null, null);
-        }
 
         public Refused(String description) {
-            this(description, false);
+            this(description, false, null, null);
         }
     }
 
@@ -228,24 +219,18 @@ public final class HelloExchange {
             @Nullable X509Certificate certificate) {
         String mismatch = findMismatch(hello);
         if (mismatch != null) {
-            founding.onMismatchedHello(
-                    hello, addresses -> certificate == null || coversAny(certificate, addresses));
+            founding.onMismatchedHello(hello, addresses -> coversAny(certificate, addresses));
             return new Refused(mismatch);
         }
         ServerId from = new ServerId(hello.from());
         List<Address> configured = peers.configuredAddresses(from);
-        boolean verified =
-                !configured.isEmpty()
-                        && (certificate == null || coversAny(certificate, configured));
+        boolean verified = !configured.isEmpty() && coversAny(certificate, configured);
         if (!verified
                 && certificate != null
                 && !isAdvertisedAddressCredible(certificate, from, hello)) {
             return new Refused(
-                    "the certificate of "
-                            + certificate.getSubjectX500Principal()
-                            + " is not for a host where member "
-                            + from
-                            + " is reached");
+                    "the certificate of %s is not for a host where member %s is reached"
+                            .formatted(certificate.getSubjectX500Principal(), from));
         }
         ConnectionType type = ConnectionType.ofCode(hello.lane());
         if (type == null) {
@@ -262,7 +247,8 @@ public final class HelloExchange {
         PeerHandshake.Verdict verdict =
                 handshake.judge(from, hello.incarnation(), hello.belongs() - 1, knownIncarnation);
         if (verdict == PeerHandshake.Verdict.REMOVED || isKnownRemoved(from)) {
-            return new Refused(HandshakeErrors.removed(from, handshake.commitIndex()), true);
+            String description = HandshakeErrors.removed(from, handshake.commitIndex());
+            return new Refused(description, true, null, null);
         }
         // With a claim the boot guard decides, because it knows of re-admitted incarnations.
         if (verdict == PeerHandshake.Verdict.OTHER_INCARNATION && claim == null) {
@@ -341,22 +327,15 @@ public final class HelloExchange {
         if (!peers.isMember(from)) {
             return coversAny(certificate, advertised);
         }
-        Set<String> otherMembersHosts =
-                Stream.concat(
-                                PeerProtocol.parseUrls(peers.ownUrls()).stream(),
-                                peers.configuredIds().stream()
-                                        .filter(other -> !other.equals(from))
-                                        .flatMap(
-                                                other -> peers.configuredAddresses(other).stream()))
-                        .map(Address::host)
-                        .collect(Collectors.toSet());
+        List<Address> taken = new ArrayList<>(PeerProtocol.parseUrls(peers.ownUrls()));
+        peers.configuredIds().stream()
+                .filter(other -> !other.equals(from))
+                .forEach(other -> taken.addAll(peers.configuredAddresses(other)));
+        List<String> takenHosts = taken.stream().map(Address::host).toList();
+        List<Address> free =
+                advertised.stream().filter(each -> !takenHosts.contains(each.host())).toList();
         return coversAny(certificate, peers.all().getOrDefault(from, List.of()))
-                || (!peers.hasLeader()
-                        && coversAny(
-                                certificate,
-                                advertised.stream()
-                                        .filter(each -> !otherMembersHosts.contains(each.host()))
-                                        .toList()));
+                || (!peers.hasLeader() && coversAny(certificate, free));
     }
 
     /**
@@ -395,9 +374,11 @@ public final class HelloExchange {
         return peers.configuredAddresses(peer).contains(address) || !peers.hasLeader();
     }
 
-    private boolean coversAny(X509Certificate certificate, List<Address> addresses) {
+    /** True without a certificate, because none is required then. */
+    private boolean coversAny(@Nullable X509Certificate certificate, List<Address> addresses) {
         PeerTls tls = settings.tls();
         return tls == null
+                || certificate == null
                 || addresses.stream().anyMatch(each -> tls.proof().test(certificate, each.host()));
     }
 
@@ -412,10 +393,7 @@ public final class HelloExchange {
             @Nullable X509Certificate certificate) {
         List<String> urls =
                 hello.peerUrls().stream()
-                        .filter(url ->
-                                certificate == null
-                                        || coversAny(
-                                                certificate, PeerProtocol.parseUrls(List.of(url))))
+                        .filter(url -> coversAny(certificate, PeerProtocol.parseUrls(List.of(url))))
                         .toList();
         return urls.isEmpty()
                 ? new Refused(describeUnknownMember(hello))
@@ -423,12 +401,9 @@ public final class HelloExchange {
     }
 
     private String describeUnknownMember(HelloHeader hello) {
-        return "member id is unknown: this member knows "
-                + peers.configuredIds().stream()
-                        .map(ServerId::toString)
-                        .collect(Collectors.joining(", "))
-                + ", the peer says "
-                + Long.toHexString(hello.from());
+        List<String> known = peers.configuredIds().stream().map(ServerId::toString).toList();
+        return "member id is unknown: this member knows %s, the peer says %x"
+                .formatted(String.join(", ", known), hello.from());
     }
 
     /** Describes why the hello does not fit this member and cluster, or returns null if it does. */
@@ -450,10 +425,8 @@ public final class HelloExchange {
                     "initial cluster", settings.initialCluster(), hello.initialCluster());
         }
         if (hello.to() != settings.self().value()) {
-            return "member id differs: this member is "
-                    + settings.self()
-                    + ", the peer looks for "
-                    + Long.toHexString(hello.to());
+            return "member id differs: this member is %s, the peer looks for %x"
+                    .formatted(settings.self(), hello.to());
         }
         if (hello.from() == 0) {
             return describeUnknownMember(hello);

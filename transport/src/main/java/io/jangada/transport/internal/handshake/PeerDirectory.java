@@ -109,15 +109,13 @@ public final class PeerDirectory {
         Addresses latestAddresses = decodeAddresses(latest);
         // A member that is moving stays at its old address until the change is committed, and must
         // be told of that commit there.
-        latestAddresses
-                .sockets()
-                .forEach((peer, next) -> {
-                    boolean wasMember = contains(committed, peer);
-                    peers.merge(
-                            peer,
-                            next,
-                            (before, ignored) -> wasMember ? union(next, before) : next);
-                });
+        for (var entry : latestAddresses.sockets().entrySet()) {
+            boolean wasMember = contains(committed, entry.getKey());
+            peers.merge(
+                    entry.getKey(),
+                    entry.getValue(),
+                    (old, next) -> wasMember ? union(next, old) : next);
+        }
         if (!latest.all().isEmpty()) {
             peers.keySet().removeIf(peer -> !contains(committed, peer) && !contains(latest, peer));
         }

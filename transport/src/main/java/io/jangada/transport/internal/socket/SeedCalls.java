@@ -4,7 +4,6 @@ import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.transport.Address;
@@ -88,15 +87,20 @@ public final class SeedCalls implements AutoCloseable {
         }
         try (SeedCalls calls = new SeedCalls(newSockets.get())) {
             Bytes request = new PeerMessages.FormerMemberRequest(token, ownUrls).encode();
-            FirstResponse first = new FirstResponse(callable.size());
+            CompletableFuture<@Nullable Bytes> first = new CompletableFuture<>();
+            AtomicInteger unanswered = new AtomicInteger(callable.size());
             for (Address founder : callable) {
                 ManagedChannel channel = calls.connect(founder, tls, FOUNDER_CONNECT_TIMEOUT);
-                ClientCalls.asyncUnaryCall(
+                UnaryCall.start(
                         channel.newCall(PeerProtocol.FORMER_MEMBER, CallOptions.DEFAULT),
                         request,
-                        first);
+                        reply -> {
+                            if (reply != null || unanswered.decrementAndGet() == 0) {
+                                first.complete(reply);
+                            }
+                        });
             }
-            return first.await();
+            return await(first);
         } catch (LinkageError failure) {
             throw GrpcVersions.incompatible(failure);
         }
@@ -124,42 +128,15 @@ public final class SeedCalls implements AutoCloseable {
         sockets.shutdown(CLOSE_TIMEOUT);
     }
 
-    /** Observes all calls, on their event loops. */
-    private static final class FirstResponse implements StreamObserver<Bytes> {
-        private final CompletableFuture<@Nullable Bytes> response = new CompletableFuture<>();
-        private final AtomicInteger callsInFlight;
-
-        FirstResponse(int calls) {
-            this.callsInFlight = new AtomicInteger(calls);
-        }
-
-        @Nullable Joining await() {
-            try {
-                Bytes reply = response.get(FOUNDER_CALL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-                return reply == null ? null : PeerMessages.decodeMembersReply(reply);
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-                return null;
-            } catch (ExecutionException | TimeoutException | Malformed unanswered) {
-                return null;
-            }
-        }
-
-        @Override
-        public void onNext(Bytes reply) {
-            response.complete(reply);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            onCompleted();
-        }
-
-        @Override
-        public void onCompleted() {
-            if (callsInFlight.decrementAndGet() == 0) {
-                response.complete(null);
-            }
+    private static @Nullable Joining await(CompletableFuture<@Nullable Bytes> response) {
+        try {
+            Bytes reply = response.get(FOUNDER_CALL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            return reply == null ? null : PeerMessages.decodeMembersReply(reply);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return null;
+        } catch (ExecutionException | TimeoutException | Malformed unanswered) {
+            return null;
         }
     }
 }

@@ -40,7 +40,7 @@ class PeerServiceTest {
     private final TestTransport b = new TestTransport(TestTransport.settings(2, 1, 1, 1));
     private final PeerDirectory peers =
             new PeerDirectory(b.settings, TestTransport.WARNINGS, System::nanoTime);
-    private final HelloExchange helloExchange = new HelloExchange(b.settings, peers, b);
+    private final HelloExchange helloExchange = new HelloExchange(b.settings, peers, b, null);
     private final PeerCounters counters = new PeerCounters(System::nanoTime, _ -> {});
     private final PeerService service = newService(helloExchange);
 
@@ -160,7 +160,7 @@ class PeerServiceTest {
                         System::nanoTime);
         later.updateMembers(configuration(1, 2), 9, configuration(1, 2));
         HelloExchange strangerHellos =
-                new HelloExchange(TestTransport.settings(1, 1, 2, 1), later, b);
+                new HelloExchange(TestTransport.settings(1, 1, 2, 1), later, b, null);
         ServerCall.Listener<FrameBatch> stranger =
                 service.startCall(
                         new Call(),
