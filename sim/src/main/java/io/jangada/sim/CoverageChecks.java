@@ -44,11 +44,7 @@ final class CoverageChecks {
             exit = Main.fail(String.join("; ", statistics.ineffectiveFaults()));
         }
         List<String> unreached = statistics.unreachedProbes();
-        print(
-                "coverage probes reached: %d of %d"
-                        .formatted(
-                                CoverageProbeNames.ALL.size() - unreached.size(),
-                                CoverageProbeNames.ALL.size()));
+        printReached("coverage probes", CoverageProbeNames.ALL, unreached);
         List<String> missed =
                 unreached.stream().filter(CoverageProbeNames.EXPECTED::contains).toList();
         if (statistics.runs() >= SEEDS_TO_REACH_ALL_PROBES && !missed.isEmpty()) {
@@ -66,13 +62,15 @@ final class CoverageChecks {
         String kind = workload.durableCases().isEmpty() ? workload.word() : "durable";
         int seedsMin = workload == WorkloadKind.DATABASE ? SEEDS_TO_PUBLISH : SEEDS_TO_REACH_CASES;
         List<String> unreached = statistics.unreached(all);
-        print(
-                "%s cases reached: %d of %d"
-                        .formatted(kind, all.size() - unreached.size(), all.size()));
+        printReached(kind + " cases", all, unreached);
         if (family == Family.MIX && statistics.runs() >= seedsMin && !unreached.isEmpty()) {
             return Main.fail("no run reached " + String.join(", ", unreached));
         }
         return 0;
+    }
+
+    private static void printReached(String what, List<String> all, List<String> unreached) {
+        print("%s reached: %d of %d".formatted(what, all.size() - unreached.size(), all.size()));
     }
 
     private static List<String> casesOf(WorkloadKind workload) {

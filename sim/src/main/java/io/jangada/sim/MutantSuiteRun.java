@@ -60,11 +60,8 @@ record MutantSuiteRun(List<String> only, long from, int seeds, long timeoutNanos
         }
         if (write) {
             reading(root, rows, System.nanoTime() - started).write(root, TestQualityMetric.MUTANTS);
-            print(
-                    "wrote "
-                            + MetricMeasurement.file(root, TestQualityMetric.MUTANTS)
-                            + " and "
-                            + ScoreboardPage.FILE);
+            Path file = MetricMeasurement.file(root, TestQualityMetric.MUTANTS);
+            print("wrote " + file + " and " + ScoreboardPage.FILE);
         }
         return good ? 0 : 1;
     }

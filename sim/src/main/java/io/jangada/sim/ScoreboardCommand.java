@@ -108,14 +108,9 @@ final class ScoreboardCommand implements Callable<Integer> {
         tally.counts().forEach((what, times) -> print("%,12d  %s".formatted(times, what)));
         tally.violations().stream().limit(VIOLATIONS_SHOWN_MAX).forEach(Main::print);
         String figures = row.summary(tally.counts());
-        print(
-                "%s in %.1f s: %s"
-                        .formatted(
-                                tally.violationCount() == 0
-                                        ? "no violations"
-                                        : tally.violationCount() + " violations",
-                                seconds,
-                                figures));
+        long violations = tally.violationCount();
+        String found = violations == 0 ? "no violations" : violations + " violations";
+        print("%s in %.1f s: %s".formatted(found, seconds, figures));
         if (write) {
             Path root = Path.of(System.getProperty("jangada.root", "."));
             RowResult score =
@@ -126,18 +121,15 @@ final class ScoreboardCommand implements Callable<Integer> {
                             commit(root),
                             LocalDate.now(ZoneOffset.UTC).toString(),
                             row.passed(tally),
-                            tally.violationCount(),
+                            violations,
                             seconds,
                             tally.counts());
             String name = Integer.toString(row.number());
             score.write(root, name, figures);
-            print(
-                    "wrote "
-                            + RowResult.file(root, name)
-                            + " and "
-                            + root.resolve(ScoreboardPage.FILE));
+            Path page = root.resolve(ScoreboardPage.FILE);
+            print("wrote " + RowResult.file(root, name) + " and " + page);
         }
-        return tally.violationCount() == 0;
+        return violations == 0;
     }
 
     private static RowTally runPart(ScoreboardRow.Part part) {

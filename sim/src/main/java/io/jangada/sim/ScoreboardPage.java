@@ -14,23 +14,29 @@ final class ScoreboardPage {
     static final String NOT_MEASURED = "not measured";
     static final String NOT_RUN = "not run";
 
+    private static final String ROW_CELLS =
+            " \\|(?<result>[^|]*)(?<criteria>\\|[^|]*\\|[^|]*\\|)(?<now>[^|]*)(?<command>\\|[^|]*\\|)";
+
     private final String text;
 
     ScoreboardPage(String text) {
         this.text = text;
     }
 
-    private static Pattern line(String row) {
-        return Pattern.compile(
-                "(?m)^\\| "
-                        + row
-                        + " \\|(?<result>[^|]*)(?<criteria>\\|[^|]*\\|[^|]*\\|)(?<now>[^|]*)(?<command>\\|[^|]*\\|)$");
+    private Matcher find(String row) {
+        return find("\\| " + row + ROW_CELLS, "row " + row);
     }
 
-    private Matcher find(String row) {
-        Matcher matcher = line(row).matcher(text);
+    private Matcher find(TestQualityMetric metric) {
+        return find(
+                "(?<label>- " + Pattern.quote(metric.label()) + ": )(.*)",
+                "line for " + metric.label());
+    }
+
+    private Matcher find(String line, String description) {
+        Matcher matcher = Pattern.compile("(?m)^" + line + "$").matcher(text);
         if (!matcher.find()) {
-            throw new IllegalStateException(FILE + " has no row " + row);
+            throw new IllegalStateException(FILE + " has no " + description);
         }
         return matcher;
     }
@@ -47,16 +53,10 @@ final class ScoreboardPage {
 
     /** Returns the text of the page with this row's result and figures replaced. */
     String with(String row, boolean passed, String figures) {
-        Matcher line = find(row);
         String replacement =
-                "| %s | %s %s %s %s"
-                        .formatted(
-                                row,
-                                result(passed),
-                                line.group("criteria"),
-                                figures,
-                                line.group("command"));
-        return line.replaceFirst(Matcher.quoteReplacement(replacement));
+                "| %s | %s ${criteria} %s ${command}"
+                        .formatted(row, result(passed), Matcher.quoteReplacement(figures));
+        return find(row).replaceFirst(replacement);
     }
 
     /** The row's entry in the pass/fail column. */
@@ -68,16 +68,6 @@ final class ScoreboardPage {
         return passed ? "pass" : "**fail**";
     }
 
-    private Matcher find(TestQualityMetric metric) {
-        Matcher matcher =
-                Pattern.compile("(?m)^(- " + Pattern.quote(metric.label()) + ": )(.*)$")
-                        .matcher(text);
-        if (!matcher.find()) {
-            throw new IllegalStateException(FILE + " has no line for " + metric.label());
-        }
-        return matcher;
-    }
-
     /** Returns the value that the page shows for this metric. */
     String figures(TestQualityMetric metric) {
         return find(metric).group(2);
@@ -85,7 +75,6 @@ final class ScoreboardPage {
 
     /** Returns the text of the page with this metric's value replaced. */
     String with(TestQualityMetric metric, String figures) {
-        Matcher matcher = find(metric);
-        return matcher.replaceFirst(Matcher.quoteReplacement(matcher.group(1) + figures));
+        return find(metric).replaceFirst("${label}" + Matcher.quoteReplacement(figures));
     }
 }

@@ -3,7 +3,13 @@ package io.jangada.sim;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonDeserializer;
 import com.google.gson.JsonParseException;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonSerializer;
+
+import io.jangada.sim.world.Distinct;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +39,7 @@ final class SeedCheckpoint {
      * @param options the options that determine what a seed does and how many seeds run
      * @param nanos wall-clock time of the run so far
      */
-    record Saved(String code, String options, long next, long nanos, SeedStatistics.State sums) {}
+    record Saved(String code, String options, long next, long nanos, SeedStatistics sums) {}
 
     /** The checkpoint is missing, is unreadable or belongs to a different run. */
     static final class CannotResumeException extends Exception {
@@ -43,6 +49,16 @@ final class SeedCheckpoint {
             super(message);
         }
     }
+
+    private static final JsonSerializer<Distinct> STATES_TO_TEXT =
+            (states, type, context) -> new JsonPrimitive(states.text());
+    private static final JsonDeserializer<Distinct> STATES_FROM_TEXT =
+            (json, type, context) -> Distinct.of(json.getAsString());
+    static final Gson GSON =
+            new GsonBuilder()
+                    .registerTypeAdapter(Distinct.class, STATES_TO_TEXT)
+                    .registerTypeAdapter(Distinct.class, STATES_FROM_TEXT)
+                    .create();
 
     private final Path file;
     private final String code;
@@ -87,7 +103,7 @@ final class SeedCheckpoint {
 
     private static @Nullable Saved parseOrNull(String text) {
         try {
-            return new Gson().fromJson(text, Saved.class);
+            return GSON.fromJson(text, Saved.class);
         } catch (JsonParseException broken) {
             return null;
         }
@@ -100,8 +116,8 @@ final class SeedCheckpoint {
     void save(long next, long nanos, SeedStatistics sums) throws IOException {
         Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
-        Saved saved = new Saved(code, options, next, nanos, sums.state());
-        Files.writeString(fresh, new Gson().toJson(saved));
+        Saved saved = new Saved(code, options, next, nanos, sums);
+        Files.writeString(fresh, GSON.toJson(saved));
         Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
     }
 

@@ -28,7 +28,7 @@ final class SeedResultAggregator {
     void begin(boolean resumed) throws IOException, SeedCheckpoint.CannotResumeException {
         if (resumed) {
             SeedCheckpoint.Saved found = checkpoint.load();
-            statistics = SeedStatistics.of(found.sums());
+            statistics = found.sums();
             nextSeed = found.next();
             startNanos = System.nanoTime() - found.nanos();
             printStatus("resuming after %,d finished seeds".formatted(statistics.runs()));

@@ -1,5 +1,7 @@
 package io.jangada.sim;
 
+import com.google.gson.annotations.SerializedName;
+
 import io.jangada.sim.load.database.DatabaseLoad;
 import io.jangada.sim.world.Distinct;
 import io.jangada.sim.world.World;
@@ -13,7 +15,7 @@ import java.util.TreeMap;
 
 /**
  * Statistics and coverage of many simulator runs. Keeps four numbers per run, and totals of the
- * rest.
+ * rest. A {@link SeedCheckpoint} stores the fields as JSON.
  */
 final class SeedStatistics {
     private static final String INJECTED = "injected ";
@@ -35,48 +37,12 @@ final class SeedStatistics {
     private final List<Long> acknowledged = new ArrayList<>();
     private final SortedMap<String, Long> counts = new TreeMap<>();
     private final SortedMap<String, Integer> seeds = new TreeMap<>();
-    private Distinct states = new Distinct();
+    private final Distinct states = new Distinct();
+
+    @SerializedName("busy")
     private long busyNanos;
+
     private long checks;
-
-    /** The statistics as they are stored in a checkpoint. */
-    record State(
-            List<Long> nanos,
-            List<Long> events,
-            List<Long> leaders,
-            List<Long> acknowledged,
-            SortedMap<String, Long> counts,
-            SortedMap<String, Integer> seeds,
-            String states,
-            long busy,
-            long checks) {}
-
-    State state() {
-        return new State(
-                nanos,
-                events,
-                leaders,
-                acknowledged,
-                counts,
-                seeds,
-                states.text(),
-                busyNanos,
-                checks);
-    }
-
-    static SeedStatistics of(State state) {
-        SeedStatistics sums = new SeedStatistics();
-        sums.nanos.addAll(state.nanos());
-        sums.events.addAll(state.events());
-        sums.leaders.addAll(state.leaders());
-        sums.acknowledged.addAll(state.acknowledged());
-        sums.counts.putAll(state.counts());
-        sums.seeds.putAll(state.seeds());
-        sums.states = Distinct.of(state.states());
-        sums.busyNanos = state.busy();
-        sums.checks = state.checks();
-        return sums;
-    }
 
     void add(World.Run run, long took) {
         busyNanos += took;

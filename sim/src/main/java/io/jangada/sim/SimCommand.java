@@ -225,6 +225,7 @@ final class SimCommand implements Callable<Integer> {
         if ((seeds != null && seeds < 1) || (minutes != null && minutes <= 0) || threads < 1) {
             return Main.fail("--seeds, --minutes and --threads must be positive");
         }
+        boolean mutating = mutants || !mutantIds.isEmpty();
         boolean whole =
                 mutants
                         ? mutantIds.isEmpty()
@@ -233,11 +234,10 @@ final class SimCommand implements Callable<Integer> {
             return Main.fail(
                     "--write requires --seeds 1000 or more, or --mutants with all mutants");
         }
-        if (workload != null && (write || mutants || !mutantIds.isEmpty())) {
+        if (workload != null && (write || mutating)) {
             return Main.fail("--workload cannot be combined with --write, --mutants or --mutant");
         }
-        if ((variant != null || chosen.profile() != Profile.SHIPPED)
-                && (write || mutants || !mutantIds.isEmpty())) {
+        if ((variant != null || chosen.profile() != Profile.SHIPPED) && (write || mutating)) {
             return Main.fail(
                     "--profile and --variant cannot be combined with --write, --mutants or"
                             + " --mutant");
@@ -249,7 +249,7 @@ final class SimCommand implements Callable<Integer> {
             String id = mutantIds.getFirst();
             return SingleMutantRun.runSeed(id, seed, failureFile(id + "-" + seed));
         }
-        if (mutants || !mutantIds.isEmpty()) {
+        if (mutating) {
             int each = (int) Math.min(Integer.MAX_VALUE, seeds == null ? MUTANT_SEEDS : seeds);
             long timeout = minutes == null ? Long.MAX_VALUE : (long) (minutes * 60 * SECOND_NANOS);
             return new MutantSuiteRun(mutantIds, from, each, timeout, threads).run(write);
@@ -409,9 +409,9 @@ final class SimCommand implements Callable<Integer> {
             options += " --profile " + profile;
             name = profile + "-" + name;
         }
-        Path file = requireNonNullElse(checkpointFile, outputFile(name));
+        String code = SeedCheckpoint.codeChecksum(System.getProperty("java.class.path"));
         return new SeedCheckpoint(
-                file, SeedCheckpoint.codeChecksum(System.getProperty("java.class.path")), options);
+                requireNonNullElse(checkpointFile, outputFile(name)), code, options);
     }
 
     /**

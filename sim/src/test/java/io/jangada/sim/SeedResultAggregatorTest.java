@@ -65,7 +65,8 @@ final class SeedResultAggregatorTest {
         }
 
         assertThat(resumed.nextSeed()).isEqualTo(9);
-        assertThat(resumed.statistics().state()).isEqualTo(whole.statistics().state());
+        assertThat(SeedCheckpoint.GSON.toJson(resumed.statistics()))
+                .isEqualTo(SeedCheckpoint.GSON.toJson(whole.statistics()));
         assertThat(resumed.statistics().reportLines()).isEqualTo(whole.statistics().reportLines());
     }
 

@@ -27,7 +27,8 @@ final class SeedStatisticsTest {
                 .anyMatch(line -> line.matches("[1-9][0-9,]* kinds of transition .*"))
                 .noneMatch(line -> line.startsWith("step ") || line.startsWith("probe "));
         assertThat(statistics.states()).isGreaterThan(50);
-        assertThat(SeedStatistics.of(statistics.state()).reportLines())
+        String saved = SeedCheckpoint.GSON.toJson(statistics);
+        assertThat(SeedCheckpoint.GSON.fromJson(saved, SeedStatistics.class).reportLines())
                 .isEqualTo(statistics.reportLines());
     }
 

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -179,13 +180,11 @@ final class LinearizationSearch<S> {
     /** Describes the point at which the longest attempt ended. */
     private String describeDeadEnd() {
         placed.or(furthest.placed());
-        ClientOperation first = null;
-        for (int each : minimal()) {
-            ClientOperation operation = operations.get(each);
-            if (first == null || operation.returned() < first.returned()) {
-                first = operation;
-            }
-        }
+        ClientOperation first =
+                minimal().stream()
+                        .map(operations::get)
+                        .min(Comparator.comparingLong(ClientOperation::returned))
+                        .orElse(null);
         return "after %d operations, no remaining operation is valid in %s; the next to return is %s"
                 .formatted(placed.cardinality(), furthest.state(), first);
     }

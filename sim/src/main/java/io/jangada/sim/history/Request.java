@@ -1,28 +1,40 @@
 package io.jangada.sim.history;
 
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /** A client's request to the store, as recorded in a history. */
 public sealed interface Request {
     /** Returns the changes that the request makes if it changes the store; empty for reads. */
-    List<KeyChange> changes();
+    default List<KeyChange> changes() {
+        return switch (this) {
+            case Put put -> List.of(new KeyChange(put.key, put.value));
+            case Get ignored -> List.of();
+            case Delete delete -> List.of(new KeyChange(delete.key, null));
+            case Txn txn ->
+                    txn.then.stream().map(put -> new KeyChange(put.key, put.value)).toList();
+        };
+    }
 
     /** Returns the keys that the request reads, compares or writes. */
-    List<String> keys();
+    default List<String> keys() {
+        return switch (this) {
+            case Put put -> List.of(put.key);
+            case Get get -> List.of(get.key);
+            case Delete delete -> List.of(delete.key);
+            case Txn txn -> {
+                Set<String> keys = new LinkedHashSet<>();
+                txn.conditions.forEach(condition -> keys.add(condition.key()));
+                txn.then.forEach(put -> keys.add(put.key));
+                keys.addAll(txn.otherwise);
+                yield List.copyOf(keys);
+            }
+        };
+    }
 
     /** Sets one key. */
     record Put(String key, String value) implements Request {
-        @Override
-        public List<KeyChange> changes() {
-            return List.of(new KeyChange(key, value));
-        }
-
-        @Override
-        public List<String> keys() {
-            return List.of(key);
-        }
-
         @Override
         public String toString() {
             return "put(" + key + ", " + value + ")";
@@ -32,16 +44,6 @@ public sealed interface Request {
     /** Reads one key. */
     record Get(String key) implements Request {
         @Override
-        public List<KeyChange> changes() {
-            return List.of();
-        }
-
-        @Override
-        public List<String> keys() {
-            return List.of(key);
-        }
-
-        @Override
         public String toString() {
             return "get(" + key + ")";
         }
@@ -49,16 +51,6 @@ public sealed interface Request {
 
     /** Deletes one key. Deleting an absent key changes nothing and creates no revision. */
     record Delete(String key) implements Request {
-        @Override
-        public List<KeyChange> changes() {
-            return List.of(new KeyChange(key, null));
-        }
-
-        @Override
-        public List<String> keys() {
-            return List.of(key);
-        }
-
         @Override
         public String toString() {
             return "delete(" + key + ")";
@@ -80,22 +72,6 @@ public sealed interface Request {
                 throw new IllegalArgumentException(
                         "a transaction must not put a key twice: " + then);
             }
-        }
-
-        @Override
-        public List<KeyChange> changes() {
-            return then.stream().map(put -> new KeyChange(put.key, put.value)).toList();
-        }
-
-        @Override
-        public List<String> keys() {
-            return Stream.of(
-                            conditions.stream().map(Condition::key),
-                            then.stream().map(Put::key),
-                            otherwise.stream())
-                    .flatMap(keys -> keys)
-                    .distinct()
-                    .toList();
         }
 
         @Override

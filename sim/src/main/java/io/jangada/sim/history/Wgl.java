@@ -2,7 +2,6 @@ package io.jangada.sim.history;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
@@ -61,12 +60,10 @@ public final class Wgl {
         TreeSet<String> keys = new TreeSet<>();
         operations.forEach(each -> keys.addAll(each.request().keys()));
         for (String key : keys) {
-            List<ClientOperation> ofKey = new ArrayList<>();
-            for (ClientOperation operation : operations) {
-                if (operation.request().keys().contains(key)) {
-                    ofKey.add(operation);
-                }
-            }
+            List<ClientOperation> ofKey =
+                    operations.stream()
+                            .filter(each -> each.request().keys().contains(key))
+                            .toList();
             if (new LinearizationSearch<>(new SingleKeySpec(), ofKey, stepsMax).verdict()
                     instanceof Verdict.Not not) {
                 return new Verdict.Not("key " + key + ": " + not.why());

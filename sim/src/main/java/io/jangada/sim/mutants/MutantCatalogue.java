@@ -77,9 +77,7 @@ public final class MutantCatalogue {
             if (edit.find().equals(edit.replacement())) {
                 throw new InvalidMutantException(what + " would not be changed by the edit");
             }
-            int end = at + edit.find().length();
-            texts.put(
-                    edit.file(), text.substring(0, at) + edit.replacement() + text.substring(end));
+            texts.put(edit.file(), text.replace(edit.find(), edit.replacement()));
         }
         return texts;
     }

@@ -48,11 +48,8 @@ public final class MutantRunner {
         public SearchLimits {
             if (seeds < 1 || timeoutNanos < 1) {
                 throw new IllegalArgumentException(
-                        "seeds and the time limit must be positive, were "
-                                + seeds
-                                + " and "
-                                + timeoutNanos
-                                + " ns");
+                        "seeds and the time limit must be positive, were %s and %s ns"
+                                .formatted(seeds, timeoutNanos));
             }
         }
     }
@@ -175,9 +172,10 @@ public final class MutantRunner {
 
     private MutantVerdict runEngine(
             ClassLoader loader, Mutant mutant, List<Long> known, int seeds) {
+        String className = mutant.engine().entryClassName();
         long started = nanoTime.getAsLong();
         try {
-            Class<?> entry = loader.loadClass(mutant.engine().entryClassName());
+            Class<?> entry = loader.loadClass(className);
             if (mutant.engine() != MutantEngine.SIM) {
                 String output =
                         (String) call(entry.getMethod("run", String.class), mutant.argument());
@@ -193,13 +191,11 @@ public final class MutantRunner {
             return runInBatches(run, mutant, seeds, started);
         } catch (ClassNotFoundException | NoSuchMethodException missing) {
             return new MutantVerdict.Skipped(
-                    "the engine's class or method is missing: " + mutant.engine().entryClassName());
+                    "the engine's class or method is missing: " + className);
         } catch (InvocationTargetException thrown) {
-            return new MutantVerdict.Broken(
-                    mutant.engine().entryClassName() + " threw " + thrown.getCause());
+            return new MutantVerdict.Broken(className + " threw " + thrown.getCause());
         } catch (IllegalAccessException | LinkageError wrong) {
-            return new MutantVerdict.Broken(
-                    mutant.engine().entryClassName() + " cannot be called: " + wrong);
+            return new MutantVerdict.Broken(className + " cannot be called: " + wrong);
         }
     }
 

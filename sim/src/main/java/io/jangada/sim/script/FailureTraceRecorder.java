@@ -125,10 +125,8 @@ public final class FailureTraceRecorder implements Witness {
             states.put(done.id, state);
             for (Output output : done.outputs) {
                 if (output instanceof Output.Send(var to, var message)) {
-                    sent.add(
-                            new Sent(
-                                    to.value(),
-                                    text(Codec.encode(PeerCodec.withLeaderRound(message)))));
+                    Bytes encoded = Codec.encode(PeerCodec.withLeaderRound(message));
+                    sent.add(new Sent(to.value(), text(encoded)));
                 } else {
                     others.add(RaftTraceFormatter.format(output));
                 }

@@ -6,10 +6,7 @@ import io.jangada.raft.Settings;
 import io.jangada.sim.check.Violation;
 import io.jangada.trace.RaftTraceFormatter;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.TreeSet;
@@ -82,9 +79,11 @@ public final class ScenarioWriter {
     }
 
     private void writeStep(int number, ExecutedStep executed) {
-        lines.add("> " + command(number, executed));
         SentMessage envelope = executed.envelope();
-        if (envelope != null) {
+        if (envelope == null) {
+            lines.add("> " + command(executed.step()));
+        } else {
+            lines.add("> " + delivery(number, envelope));
             lines.add(text(envelope));
         }
         for (Output output : executed.outputs()) {
@@ -98,18 +97,8 @@ public final class ScenarioWriter {
     }
 
     private static String text(SentMessage envelope) {
-        return envelope.from
-                + " -> "
-                + envelope.to
-                + " "
-                + RaftTraceFormatter.format(envelope.message);
-    }
-
-    private String command(int number, ExecutedStep executed) {
-        return switch (executed.step()) {
-            case ScriptStep.Deliver ignored -> delivery(number, executed.envelope());
-            case ScriptStep other -> command(other);
-        };
+        String message = RaftTraceFormatter.format(envelope.message);
+        return envelope.from + " -> " + envelope.to + " " + message;
     }
 
     /** Formats a step as a command. For a delivery it does not say which message is meant. */
@@ -149,18 +138,9 @@ public final class ScenarioWriter {
      * Formats a delivery. The message is identified by its position among those in flight on its
      * channel, unless it is the only one.
      */
-    private String delivery(int number, @Nullable SentMessage envelope) {
-        if (envelope == null) {
-            throw new IllegalArgumentException("a delivery step has no message");
-        }
+    private String delivery(int number, SentMessage envelope) {
         String between = envelope.from + " " + envelope.to;
-        List<SentMessage> inFlight =
-                run.sentMessages().stream()
-                        .filter(each -> each.from.equals(envelope.from))
-                        .filter(each -> each.to.equals(envelope.to))
-                        .filter(each -> each.sentAt < number)
-                        .filter(each -> each.deliveredAt < 0 || each.deliveredAt >= number)
-                        .toList();
+        List<SentMessage> inFlight = inFlight(envelope.from, envelope.to, number);
         String place = " " + (inFlight.indexOf(envelope) + 1);
         if (envelope.deliveredAt > number) {
             return "copy " + between + place;
@@ -181,19 +161,22 @@ public final class ScenarioWriter {
                             .collect(Collectors.toCollection(TreeSet::new));
             if (receivers.size() <= RECEIVERS_SHOWN_MAX) {
                 ServerId from = run.executedSteps().get(last).step().at();
-                receivers.forEach(to -> writeInFlight(from, to, last));
+                for (ServerId to : receivers) {
+                    lines.add("> bag " + from + " " + to);
+                    inFlight(from, to, last + 1).forEach(each -> lines.add(text(each)));
+                }
             }
         }
         lines.add("> show");
         lines.addAll(run.finalStates());
     }
 
-    private void writeInFlight(ServerId from, ServerId to, int last) {
-        lines.add("> bag " + from + " " + to);
-        run.sentMessages().stream()
-                .filter(each -> each.from.equals(from) && each.to.equals(to))
-                .filter(each -> each.sentAt <= last && each.deliveredAt < 0)
-                .sorted(Comparator.comparingInt(each -> each.sentAt))
-                .forEach(each -> lines.add(text(each)));
+    /** The messages on one channel before step {@code number}, oldest first. */
+    private List<SentMessage> inFlight(ServerId from, ServerId to, int number) {
+        return run.sentMessages().stream()
+                .filter(each ->
+                        each.from.equals(from) && each.to.equals(to) && each.sentAt < number)
+                .filter(each -> each.deliveredAt < 0 || each.deliveredAt >= number)
+                .toList();
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /**
  * Minimises a script while it still violates the same invariant. It tries instant disks, default
@@ -126,19 +127,14 @@ public final class ScriptMinimizer {
     private void removePairs() {
         for (int first = 0; first < steps() && steps() <= PAIR_SEARCH_STEPS_MAX; first++) {
             for (int second = first + 1; second < steps(); second++) {
-                tryCandidate(without(new TreeSet<>(List.of(first, second))));
+                tryCandidate(without(Set.of(first, second)));
             }
         }
     }
 
     private StepScript without(Set<Integer> removed) {
-        List<ScriptStep> left = new ArrayList<>();
         StepScript plain = minimal.executedScript();
-        for (int i = 0; i < plain.steps().size(); i++) {
-            if (!removed.contains(i)) {
-                left.add(plain.steps().get(i));
-            }
-        }
-        return plain.withSteps(left);
+        IntStream kept = IntStream.range(0, steps()).filter(i -> !removed.contains(i));
+        return plain.withSteps(kept.mapToObj(plain.steps()::get).toList());
     }
 }

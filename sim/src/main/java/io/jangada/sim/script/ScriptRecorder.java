@@ -127,12 +127,9 @@ public final class ScriptRecorder implements Witness {
             case Input.Transfer(var unusedTicket, var to) -> new ScriptStep.Transfer(id, to);
             case Input.Lost(var peer) -> new ScriptStep.Lost(id, peer);
             case Input.HardStatePersisted(var hardState) -> {
-                int count = 0;
-                if (server.saves.contains(hardState)) {
-                    do {
-                        count++;
-                        server.saved = server.saves.remove();
-                    } while (!server.saved.equals(hardState));
+                int count = new ArrayList<>(server.saves).indexOf(hardState) + 1;
+                for (int i = 0; i < count; i++) {
+                    server.saved = server.saves.remove();
                 }
                 yield new ScriptStep.Save(id, count);
             }

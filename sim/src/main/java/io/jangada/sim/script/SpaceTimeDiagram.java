@@ -50,8 +50,7 @@ public final class SpaceTimeDiagram {
     }
 
     private void addHeader() {
-        char[] names = new char[roles.length * lane];
-        Arrays.fill(names, ' ');
+        char[] names = emptyRow();
         for (int server = 0; server < roles.length; server++) {
             names[center(server)] = (char) ('1' + server);
         }
@@ -118,21 +117,19 @@ public final class SpaceTimeDiagram {
             text(executed.when(), mark(at, symbol(executed.step())), what);
         }
         roles[column(at)] = executed.role();
-        StringBuilder effects = new StringBuilder();
+        List<String> effects = new ArrayList<>();
         char symbol = line(executed.role());
         for (Output output : executed.outputs()) {
             if (!(output instanceof Output.Send)) {
-                effects.append(effects.isEmpty() ? "  " : "; ")
-                        .append(RaftTraceFormatter.format(output));
+                effects.add(RaftTraceFormatter.format(output));
             }
             symbol = symbol(output, symbol);
         }
         if (executed.failure() != null) {
-            effects.append(effects.isEmpty() ? "  " : "; ");
-            effects.append("stops: ").append(executed.failure());
+            effects.add("stops: " + executed.failure());
         }
         if (!effects.isEmpty()) {
-            text("", mark(at, symbol), effects.toString());
+            text("", mark(at, symbol), "  " + String.join("; ", effects));
         }
     }
 
