@@ -67,8 +67,8 @@ final class LibraryRestore implements BackupRestorer.Target<IOException> {
                         settings.founders());
         LogPosition start =
                 new LogPosition(
-                        backup.index() + options.skippedIndexes(),
-                        backup.term() + options.skippedTerms());
+                        backup.index() + options.skippedIndexes,
+                        backup.term() + options.skippedTerms);
         markerText = backup + "\n";
         try (LibraryDirectory target = new LibraryDirectory(directory)) {
             new BackupRestorer(record, backup.clusterVersion(), start)
@@ -114,7 +114,7 @@ final class LibraryRestore implements BackupRestorer.Target<IOException> {
     }
 
     private void checkMatchesSettings(BackupInfo backup) throws IOException {
-        String expected = Objects.requireNonNullElse(options.sourceCluster(), settings.cluster());
+        String expected = Objects.requireNonNullElse(options.sourceCluster, settings.cluster());
         if (!backup.cluster().equals(expected)) {
             throw new IOException(
                     "backup %s is of cluster %s, not \"%s\"; if it is the right file, name its cluster with RestoreOptions.withSourceCluster"
@@ -146,9 +146,9 @@ final class LibraryRestore implements BackupRestorer.Target<IOException> {
                         .formatted(
                                 settings.cluster(),
                                 backup.sha256(),
-                                options.skippedIndexes(),
-                                options.skippedTerms(),
-                                options.token()));
+                                options.skippedIndexes,
+                                options.skippedTerms,
+                                options.token));
     }
 
     /** Deletes what the restore has created, the marker last. */

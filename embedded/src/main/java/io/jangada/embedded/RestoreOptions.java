@@ -15,10 +15,10 @@ public final class RestoreOptions {
     private static final long SKIPPED_INDEXES_MAX = 1L << 48;
     private static final long SKIPPED_TERMS_MAX = 1L << 32;
 
-    private final @Nullable String sourceCluster;
-    private final String token;
-    private final long skippedIndexes;
-    private final long skippedTerms;
+    final @Nullable String sourceCluster;
+    final String token;
+    final long skippedIndexes;
+    final long skippedTerms;
 
     private RestoreOptions(
             @Nullable String sourceCluster, String token, long skippedIndexes, long skippedTerms) {
@@ -67,21 +67,5 @@ public final class RestoreOptions {
                 token,
                 skippedIndexes,
                 Arguments.requireRange("skippedTerms", count, 0, SKIPPED_TERMS_MAX));
-    }
-
-    @Nullable String sourceCluster() {
-        return sourceCluster;
-    }
-
-    String token() {
-        return token;
-    }
-
-    long skippedIndexes() {
-        return skippedIndexes;
-    }
-
-    long skippedTerms() {
-        return skippedTerms;
     }
 }

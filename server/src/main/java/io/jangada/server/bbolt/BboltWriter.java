@@ -3,13 +3,16 @@ package io.jangada.server.bbolt;
 import static io.jangada.server.bbolt.BboltFormat.BYTE_ORDER;
 import static io.jangada.server.bbolt.BboltFormat.DEFAULT_PAGE_BYTES;
 
+import com.google.common.collect.AbstractIterator;
+
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.Queue;
 import java.util.function.Function;
 
@@ -121,7 +124,7 @@ public final class BboltWriter implements Iterable<ByteBuffer> {
     }
 
     /** Builds the tree of each bucket in turn, and then the root tree that lists them. */
-    private final class FileIterator implements Iterator<ByteBuffer> {
+    private final class FileIterator extends AbstractIterator<ByteBuffer> {
         private final Function<Bucket, Iterable<Entry>> source;
         private final Queue<ByteBuffer> ready = new ArrayDeque<>();
         private final PageEncoder pages = new PageEncoder(FREELIST_PAGE_ID + 1, ready::add);
@@ -167,23 +170,15 @@ public final class BboltWriter implements Iterable<ByteBuffer> {
         }
 
         @Override
-        public boolean hasNext() {
+        protected @Nullable ByteBuffer computeNext() {
             while (ready.isEmpty()) {
                 if (!advance()) {
                     if (rootId != rootPageId || pages.nextPageId() != pageCount) {
                         throw new IllegalStateException(
                                 "the entries have changed since the file was laid out");
                     }
-                    return false;
+                    return endOfData();
                 }
-            }
-            return true;
-        }
-
-        @Override
-        public ByteBuffer next() {
-            if (!hasNext()) {
-                throw new NoSuchElementException();
             }
             return ready.remove();
         }

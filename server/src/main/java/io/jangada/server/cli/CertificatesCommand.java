@@ -130,14 +130,11 @@ public final class CertificatesCommand implements Callable<Integer> {
                     certificate + " already exists; delete it and " + key + " to create new ones");
         }
         authority.issue(subject, Instant.now(), expiry).write(certificate, key);
-        System.out.println(
-                "created a certificate for "
-                        + (subject.serves() ? "a member at " : "client ")
-                        + (subject.serves() ? String.join(", ", subject.hosts()) : subject.name())
-                        + ": "
-                        + certificate
-                        + ", "
-                        + key);
+        String holder =
+                subject.serves()
+                        ? "a member at " + String.join(", ", subject.hosts())
+                        : "client " + subject.name();
+        System.out.println("created a certificate for " + holder + ": " + certificate + ", " + key);
     }
 
     /** Adds the certificates to the revocation list, and keeps its existing entries. */

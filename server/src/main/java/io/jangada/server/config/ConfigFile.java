@@ -1,5 +1,6 @@
 package io.jangada.server.config;
 
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
@@ -70,18 +71,14 @@ final class ConfigFile {
 
     private Flags read() throws StartupException {
         SortedMap<String, Node> entries = new TreeMap<>(yaml.read());
-        Optional<Node> clients = Optional.ofNullable(entries.remove(CLIENT_SECTION));
-        Optional<Node> peers = Optional.ofNullable(entries.remove(PEER_SECTION));
+        Node clients = entries.remove(CLIENT_SECTION);
+        Node peers = entries.remove(PEER_SECTION);
         for (Map.Entry<String, Node> entry : entries.entrySet()) {
             readTopLevel(entry.getKey(), entry.getValue());
         }
         // etcd reads TLS settings from the sections alone, so these override top-level keys.
-        if (clients.isPresent()) {
-            readSection(CLIENT_SECTION, clients.get());
-        }
-        if (peers.isPresent()) {
-            readSection(PEER_SECTION, peers.get());
-        }
+        readSection(CLIENT_SECTION, clients);
+        readSection(PEER_SECTION, peers);
         if (values.containsKey(ServerFlags.LISTEN_CLIENT_URLS.name())) {
             // etcd requires advertise-client-urls with it only in flags and the environment.
             values.putIfAbsent(
@@ -116,9 +113,9 @@ final class ConfigFile {
         }
     }
 
-    private void readSection(String section, Node content) throws StartupException {
+    private void readSection(String section, @Nullable Node content) throws StartupException {
         if (!(content instanceof MappingNode mapping)) {
-            if (isEnabled(content)) {
+            if (content != null && isEnabled(content)) {
                 notUnderstood.add(section + " in " + file + " is not a mapping of NAME: VALUE");
             }
             return;

@@ -48,11 +48,6 @@ public record MemberUrl(String text, Address address) {
         return address.host();
     }
 
-    /** The TCP port; 0 for a Unix domain socket. */
-    int port() {
-        return address.socket().getPort();
-    }
-
     private static StartupException malformed(String flag, String text) {
         String forms =
                 text.startsWith("unix")

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -47,33 +48,6 @@ public record SecurityConfig(
 
     /** A self-signed certificate that expires within this time is replaced at the start. */
     private static final Duration RENEWAL_MARGIN = Duration.ofDays(7);
-
-    /**
-     * All URLs of a member.
-     *
-     * @param http the listen URLs that serve clients without gRPC
-     */
-    record Urls(
-            List<MemberUrl> clients,
-            List<MemberUrl> http,
-            List<MemberUrl> advertisedToClients,
-            List<MemberUrl> peers,
-            List<MemberUrl> advertisedToPeers) {
-        /**
-         * Only the listen URLs: an advertised URL may belong to a proxy that terminates TLS itself.
-         */
-        private List<MemberUrl> clientListeners() {
-            return Stream.of(clients, http).flatMap(List::stream).toList();
-        }
-
-        private List<MemberUrl> allClientUrls() {
-            return Stream.of(clients, http, advertisedToClients).flatMap(List::stream).toList();
-        }
-
-        private List<MemberUrl> allPeerUrls() {
-            return Stream.of(peers, advertisedToPeers).flatMap(List::stream).toList();
-        }
-    }
 
     /** Clients and peers have the same TLS flags, with different prefixes. */
     private record Side(
@@ -113,18 +87,26 @@ public record SecurityConfig(
      * @param directory the data directory, where self-signed certificates are stored
      * @param warnings receives one line for each flag that has no effect
      */
-    static SecurityConfig of(Flags flags, Path directory, Urls urls, List<String> warnings)
+    static SecurityConfig of(Flags flags, Path directory, List<String> warnings)
             throws StartupException {
+        // Only listeners need TLS: an advertised client URL may belong to a proxy that ends it.
+        List<MemberUrl> listeners = new ArrayList<>(flags.get(ServerFlags.LISTEN_CLIENT_URLS));
+        listeners.addAll(flags.get(ServerFlags.LISTEN_METRICS_URLS));
+        listeners.addAll(flags.get(ServerFlags.LISTEN_CLIENT_HTTP_URLS));
+        List<MemberUrl> clientUrls = new ArrayList<>(listeners);
+        clientUrls.addAll(flags.get(ServerFlags.ADVERTISE_CLIENT_URLS));
+        List<MemberUrl> peerUrls = new ArrayList<>(flags.get(ServerFlags.LISTEN_PEER_URLS));
+        peerUrls.addAll(flags.get(ServerFlags.INITIAL_ADVERTISE_PEER_URLS));
         boolean secure = flags.get(ServerFlags.SECURE);
         if (secure) {
-            checkSecure(flags, urls);
+            checkSecure(flags, Stream.concat(clientUrls.stream(), peerUrls.stream()).toList());
         }
         List<String> protocols = CipherFlags.protocols(flags, secure);
         List<String> suites = CipherFlags.suites(flags, protocols, warnings);
         CertificateLoader sources =
                 new CertificateLoader(flags, directory, warnings, secure, protocols, suites);
-        Tls clients = sources.tls(Side.CLIENTS, urls.clientListeners(), urls.allClientUrls());
-        Tls peers = sources.tls(Side.PEERS, urls.allPeerUrls(), urls.allPeerUrls());
+        Tls clients = sources.tls(Side.CLIENTS, listeners, clientUrls);
+        Tls peers = sources.tls(Side.PEERS, peerUrls, peerUrls);
         boolean commonNameIsUser = clients != null && flags.get(ServerFlags.CLIENT_CERT_AUTH);
         return new SecurityConfig(
                 clients,
@@ -134,10 +116,8 @@ public record SecurityConfig(
                 flags.get(ServerFlags.STATUS_REQUIRES_LOGIN));
     }
 
-    private static void checkSecure(Flags flags, Urls urls) throws StartupException {
-        for (MemberUrl url :
-                Stream.concat(urls.allClientUrls().stream(), urls.allPeerUrls().stream())
-                        .toList()) {
+    private static void checkSecure(Flags flags, List<MemberUrl> urls) throws StartupException {
+        for (MemberUrl url : urls) {
             if (!url.isTls()) {
                 throw new StartupException("--secure requires https URLs, but found " + url);
             }

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * The validated, immutable configuration of one member.
@@ -136,7 +135,6 @@ public record ServerConfig(
         List<MemberUrl> advertiseClients = readAdvertiseClientUrls(flags);
         List<MemberUrl> metrics = flags.get(ServerFlags.LISTEN_METRICS_URLS);
         HttpConfig web = HttpConfig.of(flags);
-        List<MemberUrl> more = Stream.concat(metrics.stream(), web.urls().stream()).toList();
         boolean hasMember = data.hasMember(directory);
         List<String> warnings = initialWarnings(flags, hasMember);
         ResourceFlags resources = new ResourceFlags(flags, warnings);
@@ -144,9 +142,6 @@ public record ServerConfig(
         // Check first, because a self-signed certificate is written into the directory below.
         data.checkForeignData(flags, directory, warnings);
         FilePermissionCheck.checkDataDirectory(directory, flags.get(ServerFlags.SECURE), warnings);
-        SecurityConfig.Urls all =
-                new SecurityConfig.Urls(
-                        listenClients, more, advertiseClients, listenPeers, advertisePeers);
         long quota = resources.quotaBytes();
         int electionMillis = flags.get(ServerFlags.ELECTION_TIMEOUT, warnings).intValue();
         ServerConfig config =
@@ -177,7 +172,7 @@ public record ServerConfig(
                         quota != 0,
                         flags.get(ServerFlags.MAX_TXN_OPS, warnings).intValue(),
                         resources.requestBytesMax(Runtime.getRuntime().maxMemory()),
-                        SecurityConfig.of(flags, directory, all, warnings),
+                        SecurityConfig.of(flags, directory, warnings),
                         flags.get(ServerFlags.MAX_CONCURRENT_STREAMS, warnings),
                         flags.get(ServerFlags.GRPC_KEEPALIVE_INTERVAL, warnings),
                         web,

@@ -1,5 +1,7 @@
 package io.jangada.server.console;
 
+import com.google.common.collect.EvictingQueue;
+
 import io.jangada.node.NodeListener;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -8,9 +10,9 @@ import io.jangada.server.etcd.state.ServerStateMachine;
 import org.jspecify.annotations.Nullable;
 
 import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Queue;
 import java.util.stream.Stream;
 
 /**
@@ -47,8 +49,8 @@ public final class ClusterEventHistory
 
     private final ServerId self;
     private final InstantSource clock;
-    private final ArrayDeque<Event> clusterEvents = new ArrayDeque<>();
-    private final ArrayDeque<Event> snapshotEvents = new ArrayDeque<>();
+    private final Queue<Event> clusterEvents = EvictingQueue.create(CLUSTER_EVENTS_MAX);
+    private final Queue<Event> snapshotEvents = EvictingQueue.create(SNAPSHOT_EVENTS_MAX);
     private long sequence;
 
     // Owned by the Raft thread.
@@ -58,7 +60,7 @@ public final class ClusterEventHistory
     public ClusterEventHistory(ServerId self, InstantSource clock) {
         this.self = self;
         this.clock = clock;
-        addClusterEvent(Kind.STARTED, self, 0);
+        add(clusterEvents, Kind.STARTED, self, 0);
     }
 
     @Override
@@ -69,13 +71,13 @@ public final class ClusterEventHistory
     @Override
     public void following(ServerId newLeader, long term) {
         leader = newLeader;
-        addClusterEvent(Kind.LEADER_ELECTED, newLeader, term);
+        add(clusterEvents, Kind.LEADER_ELECTED, newLeader, term);
     }
 
     @Override
     public void noLeader() {
         if (leader != null) {
-            addClusterEvent(Kind.LEADER_LOST, leader, 0);
+            add(clusterEvents, Kind.LEADER_LOST, leader, 0);
             leader = null;
         }
     }
@@ -90,34 +92,34 @@ public final class ClusterEventHistory
         for (ServerId member : next.all()) {
             if (!previous.all().contains(member)) {
                 Kind kind = next.isVoter(member) ? Kind.VOTER_ADDED : Kind.LEARNER_ADDED;
-                addClusterEvent(kind, member, 0);
+                add(clusterEvents, kind, member, 0);
             } else if (next.isVoter(member) && !previous.isVoter(member)) {
-                addClusterEvent(Kind.MEMBER_PROMOTED, member, 0);
+                add(clusterEvents, Kind.MEMBER_PROMOTED, member, 0);
             }
         }
         for (ServerId member : previous.all()) {
             if (!next.all().contains(member)) {
-                addClusterEvent(Kind.MEMBER_REMOVED, member, 0);
+                add(clusterEvents, Kind.MEMBER_REMOVED, member, 0);
             }
         }
         if (!previous.equals(next) && previous.withAddresses(next.addresses()).equals(next)) {
-            addClusterEvent(Kind.ADDRESSES_CHANGED, self, 0);
+            add(clusterEvents, Kind.ADDRESSES_CHANGED, self, 0);
         }
     }
 
     @Override
     public void snapshotTaken(long revision) {
-        add(snapshotEvents, SNAPSHOT_EVENTS_MAX, Kind.SNAPSHOT_TAKEN, self, revision);
+        add(snapshotEvents, Kind.SNAPSHOT_TAKEN, self, revision);
     }
 
     @Override
     public void snapshotExported(long revision) {
-        add(snapshotEvents, SNAPSHOT_EVENTS_MAX, Kind.SNAPSHOT_EXPORTED, self, revision);
+        add(snapshotEvents, Kind.SNAPSHOT_EXPORTED, self, revision);
     }
 
     @Override
     public void snapshotRestored(long revision) {
-        add(snapshotEvents, SNAPSHOT_EVENTS_MAX, Kind.SNAPSHOT_RESTORED, self, revision);
+        add(snapshotEvents, Kind.SNAPSHOT_RESTORED, self, revision);
     }
 
     /** Returns the events, the newest first. */
@@ -131,15 +133,7 @@ public final class ClusterEventHistory
                 .toList();
     }
 
-    private void addClusterEvent(Kind kind, ServerId member, long number) {
-        add(clusterEvents, CLUSTER_EVENTS_MAX, kind, member, number);
-    }
-
-    private synchronized void add(
-            ArrayDeque<Event> ring, int eventsMax, Kind kind, ServerId member, long number) {
-        if (ring.size() == eventsMax) {
-            ring.removeFirst();
-        }
-        ring.addLast(new Event(++sequence, clock.millis(), kind, member, number));
+    private synchronized void add(Queue<Event> ring, Kind kind, ServerId member, long number) {
+        ring.add(new Event(++sequence, clock.millis(), kind, member, number));
     }
 }

@@ -66,8 +66,8 @@ public record MemberReport(
                 replica.hasCaughtUp(),
                 replica.storeBytes(),
                 alarms(replica),
-                replica.followers().stream().map(MemberReport::follower).toList(),
-                storage(replica.nodeMetrics()),
+                replica.node().followers().stream().map(MemberReport::follower).toList(),
+                storage(replica.node().metrics()),
                 readiness.isReady()
                         ? null
                         : new NotReady(readiness.cause().toString(), readiness.reason()));

@@ -1,6 +1,5 @@
 package io.jangada.server.etcd;
 
-import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
@@ -46,9 +45,8 @@ public final class Services {
             RequestExecutor executor,
             Supplier<AuthStore> auth,
             AuthTokens tokens,
-            List<BindableService> services) {
-        List<ServerServiceDefinition> bound =
-                new ArrayList<>(services.stream().map(BindableService::bindService).toList());
+            List<ServerServiceDefinition> services) {
+        List<ServerServiceDefinition> bound = new ArrayList<>(services);
         bound.addAll(ReflectionService.of(bound));
         this.executor = executor;
         callCounter =
@@ -83,7 +81,7 @@ public final class Services {
                         security.commonNameIsUser(),
                         security.statusRequiresLogin(),
                         replica::read,
-                        replica::isDiskFull),
+                        replica.node()::isDiskFull),
                 new AdminBarrier(replica),
                 new LearnerGate(executor),
                 new RequireLeaderGate(replica, Duration.ofMillis(config.electionMillis())),

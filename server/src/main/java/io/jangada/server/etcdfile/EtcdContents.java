@@ -151,7 +151,7 @@ final class EtcdContents implements AutoCloseable {
     }
 
     private void addLease(Entry entry) {
-        io.jangada.api.internal.leasepb.Lease lease =
+        var lease =
                 EtcdRecords.parse(
                         io.jangada.api.internal.leasepb.Lease.parser(), entry.value(), "a lease");
         long id = EtcdRecords.number(entry.key(), "the ID of a lease");

@@ -17,7 +17,7 @@ public final class EtcdSchema {
     /** From a user's name to its {@code authpb.User}. */
     public static final String USERS_BUCKET = "authUsers";
 
-    /** Holds {@link #CLUSTER_VERSION}. */
+    /** Holds the cluster version of etcd. */
     public static final String CLUSTER_BUCKET = "cluster";
 
     /** From a {@link RevisionKey} to a {@code mvccpb.KeyValue}; a tombstone's has only the key. */
@@ -39,9 +39,6 @@ public final class EtcdSchema {
 
     /** A number that every change of users or roles increments. */
     public static final String AUTH_REVISION = "authRevision";
-
-    /** Text such as "3.5.0". */
-    public static final String CLUSTER_VERSION = "clusterVersion";
 
     /** The index of the last applied log entry. */
     public static final String CONSISTENT_INDEX = "consistent_index";

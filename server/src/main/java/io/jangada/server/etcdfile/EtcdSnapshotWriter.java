@@ -186,12 +186,7 @@ public final class EtcdSnapshotWriter {
             record.addKeyPermissionBuilder()
                     .setKey(ByteString.copyFrom(permission.span().key().buffer()))
                     .setRangeEnd(ByteString.copyFrom(permission.span().end().buffer()))
-                    .setPermType(
-                            switch (permission.type()) {
-                                case READ -> Permission.Type.READ;
-                                case WRITE -> Permission.Type.WRITE;
-                                case READWRITE -> Permission.Type.READWRITE;
-                            });
+                    .setPermType(Permission.Type.valueOf(permission.type().name()));
         }
         return entry(name, record.build().toByteArray());
     }

@@ -1,5 +1,8 @@
 package io.jangada.server.etcdfile;
 
+import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
+
 import io.jangada.kv.EventOrder;
 
 import org.jspecify.annotations.Nullable;
@@ -7,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Iterator;
 
 /** Derives the order of the events in each revision from versions that arrive in key order. */
 final class EventOrderIndex implements AutoCloseable {
@@ -33,7 +35,9 @@ final class EventOrderIndex implements AutoCloseable {
     }
 
     Cursor cursor() {
-        return new Cursor(events.iterator());
+        return new Cursor(
+                Iterators.peekingIterator(
+                        Iterators.transform(events.iterator(), ByteBuffer::wrap)));
     }
 
     @Override
@@ -42,27 +46,16 @@ final class EventOrderIndex implements AutoCloseable {
     }
 
     /** Walks the revisions whose events are not in key order, in ascending order. */
-    static final class Cursor {
-        private final Iterator<byte[]> sorted;
-        private @Nullable ByteBuffer event;
-
-        private Cursor(Iterator<byte[]> sorted) {
-            this.sorted = sorted;
-            advance();
-        }
-
-        private void advance() {
-            event = sorted.hasNext() ? ByteBuffer.wrap(sorted.next()) : null;
-        }
+    record Cursor(PeekingIterator<ByteBuffer> events) {
 
         /** Returns null after the last order. */
         @Nullable EventOrder next() {
-            while (event != null) {
-                long revision = event.getLong(0);
+            while (events.hasNext()) {
+                long revision = events.peek().getLong(0);
                 // At the compact revision, the positions of discarded versions are missing.
                 EventOrder.Builder positions = new EventOrder.Builder();
-                for (; event != null && event.getLong(0) == revision; advance()) {
-                    positions.add(event.getLong(POSITION_OFFSET));
+                while (events.hasNext() && events.peek().getLong(0) == revision) {
+                    positions.add(events.next().getLong(POSITION_OFFSET));
                 }
                 EventOrder order = positions.build(revision);
                 if (order != null) {

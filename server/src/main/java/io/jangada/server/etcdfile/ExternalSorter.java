@@ -1,5 +1,8 @@
 package io.jangada.server.etcdfile;
 
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.BufferedOutputStream;
@@ -17,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
-import java.util.PriorityQueue;
 
 /**
  * An external merge sort. Records that exceed its memory go to a temporary file in sorted runs. The
@@ -75,7 +77,7 @@ final class ExternalSorter implements Iterable<byte[]>, AutoCloseable {
         while (runs.size() > fanIn) {
             source = mergeRuns(source, fanIn);
         }
-        return new Merge(source, runs);
+        return merge(source, runs);
     }
 
     private FileChannel spill() {
@@ -101,13 +103,18 @@ final class ExternalSorter implements Iterable<byte[]>, AutoCloseable {
             List<Run> merged = new ArrayList<>();
             for (int from = 0; from < runs.size(); from += fanIn) {
                 List<Run> group = runs.subList(from, Math.min(runs.size(), from + fanIn));
-                merged.add(append(target, new Merge(source, group)));
+                merged.add(append(target, merge(source, group)));
             }
             runs = merged;
             return target;
         } catch (IOException cause) {
             throw failed(cause);
         }
+    }
+
+    private Iterator<byte[]> merge(FileChannel source, List<Run> group) {
+        return Iterators.mergeSorted(
+                group.stream().map(run -> new RunReader(source, run)).toList(), order);
     }
 
     private FileChannel createUnlinked() throws IOException {
@@ -157,45 +164,12 @@ final class ExternalSorter implements Iterable<byte[]>, AutoCloseable {
         }
     }
 
-    private final class Merge implements Iterator<byte[]> {
-        private final PriorityQueue<RunReader> readers =
-                new PriorityQueue<>(Comparator.comparing(reader -> reader.current, order));
-
-        Merge(FileChannel source, List<Run> merged) {
-            merged.forEach(run -> advance(new RunReader(source, run)));
-        }
-
-        private void advance(RunReader reader) {
-            try {
-                if (reader.advance()) {
-                    readers.add(reader);
-                }
-            } catch (IOException cause) {
-                throw failed(cause);
-            }
-        }
-
-        @Override
-        public boolean hasNext() {
-            return !readers.isEmpty();
-        }
-
-        @Override
-        public byte[] next() {
-            RunReader first = readers.remove();
-            byte[] record = first.current;
-            advance(first);
-            return record;
-        }
-    }
-
     /** Reads one run, without moving the file's own position. */
-    private static final class RunReader {
+    private final class RunReader extends AbstractIterator<byte[]> {
         private final FileChannel source;
         private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).flip();
         private long offset;
         private long recordsLeft;
-        private byte[] current = {};
 
         RunReader(FileChannel source, Run run) {
             this.source = source;
@@ -203,12 +177,15 @@ final class ExternalSorter implements Iterable<byte[]>, AutoCloseable {
             this.recordsLeft = run.records;
         }
 
-        boolean advance() throws IOException {
-            if (recordsLeft-- == 0) {
-                return false;
+        @Override
+        protected byte @Nullable [] computeNext() {
+            try {
+                return recordsLeft-- == 0
+                        ? endOfData()
+                        : read(ByteBuffer.wrap(read(Integer.BYTES)).getInt());
+            } catch (IOException cause) {
+                throw failed(cause);
             }
-            current = read(ByteBuffer.wrap(read(Integer.BYTES)).getInt());
-            return true;
         }
 
         private byte[] read(int length) throws IOException {

@@ -1,5 +1,6 @@
 package io.jangada.server.etcdfile;
 
+import com.google.common.collect.AbstractIterator;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 
@@ -16,8 +17,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
-import java.util.Objects;
 
 /**
  * The entries of etcd's {@code key} bucket: a snapshot's versions by revision, and within a
@@ -30,9 +29,8 @@ record KeyBucketEntries(Image snapshot) implements Iterable<Entry> {
         return new EntryIterator();
     }
 
-    private final class EntryIterator implements Iterator<Entry> {
+    private final class EntryIterator extends AbstractIterator<Entry> {
         private final Image versions = snapshot.reopen();
-        private @Nullable KeyValue pending;
 
         /** The revision of the last entry, and its position there. An empty store is at 1. */
         private long revision = 1;
@@ -40,23 +38,14 @@ record KeyBucketEntries(Image snapshot) implements Iterable<Entry> {
         private long position;
 
         @Override
-        public boolean hasNext() {
-            if (pending == null) {
-                pending = versions.nextByRevision();
+        protected @Nullable Entry computeNext() {
+            KeyValue version = versions.nextByRevision();
+            if (version == null) {
+                if (revision >= snapshot.revision()) {
+                    return endOfData();
+                }
+                version = revisionMarker();
             }
-            if (pending == null && revision < snapshot.revision()) {
-                pending = revisionMarker();
-            }
-            return pending != null;
-        }
-
-        @Override
-        public Entry next() {
-            if (!hasNext()) {
-                throw new NoSuchElementException();
-            }
-            KeyValue version = Objects.requireNonNull(pending);
-            pending = null;
             position = version.modRevision() == revision ? position + 1 : 0;
             revision = version.modRevision();
             RevisionKey key = new RevisionKey(revision, position, version.isTombstone());

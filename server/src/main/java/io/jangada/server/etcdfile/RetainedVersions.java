@@ -1,5 +1,8 @@
 package io.jangada.server.etcdfile;
 
+import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Iterator;
@@ -9,25 +12,22 @@ import java.util.Iterator;
  * the compaction discards, which completes a compaction that etcd had not finished.
  */
 final class RetainedVersions {
-    private final Iterator<byte[]> sorted;
+    private final PeekingIterator<IndexedVersion> sorted;
     private final long compactRevision;
-    private @Nullable IndexedVersion following;
     private boolean newest;
 
     RetainedVersions(Iterator<byte[]> sorted, long compactRevision) {
-        this.sorted = sorted;
+        this.sorted =
+                Iterators.peekingIterator(Iterators.transform(sorted, IndexedVersion::decode));
         this.compactRevision = compactRevision;
-        this.following = sorted.hasNext() ? IndexedVersion.decode(sorted.next()) : null;
     }
 
     /** Returns null after the last version. */
     @Nullable IndexedVersion next() {
-        while (following != null) {
-            IndexedVersion current = following;
-            IndexedVersion after = sorted.hasNext() ? IndexedVersion.decode(sorted.next()) : null;
-            following = after;
-            boolean hasSuccessor = after != null && after.key().equals(current.key());
-            boolean replaced = hasSuccessor && after != null && after.revision() <= compactRevision;
+        while (sorted.hasNext()) {
+            IndexedVersion current = sorted.next();
+            boolean hasSuccessor = sorted.hasNext() && sorted.peek().key().equals(current.key());
+            boolean replaced = hasSuccessor && sorted.peek().revision() <= compactRevision;
             if (!replaced
                     && !(current.version().isTombstone() && current.revision() < compactRevision)) {
                 newest = !hasSuccessor;

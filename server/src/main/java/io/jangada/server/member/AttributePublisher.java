@@ -1,6 +1,5 @@
 package io.jangada.server.member;
 
-import io.jangada.kv.Result;
 import io.jangada.node.NodeListener;
 import io.jangada.node.Outcome;
 import io.jangada.node.Part;
@@ -10,6 +9,7 @@ import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcd.state.MemberAttributes;
+import io.jangada.server.etcd.state.PublishAttributes;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.StoreEventLog;
 import io.jangada.server.schedule.CoalescingTimer;
@@ -59,14 +59,13 @@ final class AttributePublisher implements NodeListener {
     CompletableFuture<Boolean> publish() {
         long quotaBytes = replica.clusterVersion() < QUOTA_VERSION ? 0 : quota.bytesToPublish();
         int priority = config.leaderPriority();
-        if (replica.memberView()
-                .hasPublished(replica.self(), priority, config.name(), clientUrls, quotaBytes)) {
+        PublishAttributes own =
+                new PublishAttributes(
+                        replica.self(), priority, config.name(), clientUrls, quotaBytes);
+        if (replica.memberView().hasPublished(own)) {
             return CompletableFuture.completedFuture(true);
         }
-        CompletableFuture<Outcome<Result>> outcome = new CompletableFuture<>();
-        replica.publishAttributes(
-                priority, config.name(), clientUrls, quotaBytes, outcome::complete);
-        return outcome.thenApply(Outcome.Applied.class::isInstance);
+        return replica.node().propose(own.encode()).thenApply(Outcome.Applied.class::isInstance);
     }
 
     /**

@@ -78,7 +78,7 @@ final class ConsistencyCheckRunner implements CheckHost, Part, AutoCloseable {
         if (!replica.isCorrupt() || !replica.isLeader() || now - nextTransferNanos < 0) {
             return;
         }
-        replica.followers().stream()
+        replica.node().followers().stream()
                 .filter(follower ->
                         follower.isResponsive()
                                 && members().voters().contains(follower.id())
@@ -86,7 +86,7 @@ final class ConsistencyCheckRunner implements CheckHost, Part, AutoCloseable {
                 .findFirst()
                 .ifPresent(follower -> {
                     nextTransferNanos = now + TRANSFER_INTERVAL.toNanos();
-                    CompletableFuture<?> _ = replica.transfer(follower.id());
+                    CompletableFuture<?> _ = replica.node().transferLeadership(follower.id());
                 });
     }
 

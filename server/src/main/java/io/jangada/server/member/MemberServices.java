@@ -1,6 +1,13 @@
 package io.jangada.server.member;
 
-import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.LeaseGrpc;
+import io.jangada.api.etcdserverpb.WatchGrpc;
+import io.jangada.api.jangadapb.AdminGrpc;
+import io.jangada.api.jangadapb.SessionGrpc;
+import io.jangada.api.v3electionpb.ElectionGrpc;
+import io.jangada.api.v3lockpb.LockGrpc;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.kv.Limits;
 import io.jangada.kv.auth.AuthStore;
@@ -28,7 +35,6 @@ import io.jangada.server.etcd.lease.LeaseService;
 import io.jangada.server.etcd.lock.ElectionService;
 import io.jangada.server.etcd.lock.EtcdLockService;
 import io.jangada.server.etcd.lock.LockClaims;
-import io.jangada.server.etcd.maintenance.BackupSettings;
 import io.jangada.server.etcd.maintenance.HealthService;
 import io.jangada.server.etcd.maintenance.MaintenanceService;
 import io.jangada.server.etcd.rpc.RequestExecutor;
@@ -53,6 +59,7 @@ import io.jangada.transport.GrpcTransport;
 
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -103,7 +110,7 @@ final class MemberServices implements AutoCloseable {
         transport.setRequestHandler(peerReports.answerBefore(leaseRenewals::handlePeerRequest));
         services = services(config, host, timeout);
         DurationHistogram walWriteLatency = measureWalWrites(replica.node());
-        AdmissionController admission = new AdmissionController(replica::isBusy);
+        AdmissionController admission = new AdmissionController(replica.node()::isBusy);
         PeerMetrics peers = new PeerMetrics(replica.self(), transport, heartbeats);
         MemberMetrics metrics = metrics(config, admission, walWriteLatency, peers);
         try {
@@ -154,24 +161,25 @@ final class MemberServices implements AutoCloseable {
         ClusterService cluster = new ClusterService(executor, changes);
         ServiceLimits limits =
                 new ServiceLimits(config.receiveBytesMax(), config.watchProgressInterval());
-        BackupSettings backups =
-                new BackupSettings(
-                        config.backupFormat(),
-                        config.dataDir(),
-                        config.dataDir().resolve(ServerDirectory.STORE));
-        List<BindableService> all =
+        Path storeDir = config.dataDir().resolve(ServerDirectory.STORE);
+        List<ServerServiceDefinition> all =
                 List.of(
-                        new KvService(executor, machine.compactionProgress()),
-                        new MaintenanceService(executor, backups).withBackupFormats(),
-                        cluster,
-                        new ReadmissionService(executor, cluster, host.bootGuard()),
-                        new WatchService(executor, state.watches, limits),
-                        new LeaseService(executor, leaseRenewals),
-                        new EtcdLockService(executor, state.watches, claims),
-                        new ElectionService(executor, state.watches, claims),
-                        new AuthService(executor, auth, state.tokens, config.bcryptCost()),
-                        new SessionService(executor),
-                        health);
+                        KVGrpc.bindService(new KvService(executor, machine.compactionProgress())),
+                        new MaintenanceService(
+                                        executor, config.backupFormat(), config.dataDir(), storeDir)
+                                .withBackupFormats(),
+                        cluster.bindService(),
+                        AdminGrpc.bindService(
+                                new ReadmissionService(executor, cluster, host.bootGuard())),
+                        WatchGrpc.bindService(new WatchService(executor, state.watches, limits)),
+                        LeaseGrpc.bindService(new LeaseService(executor, leaseRenewals)),
+                        LockGrpc.bindService(new EtcdLockService(executor, state.watches, claims)),
+                        ElectionGrpc.bindService(
+                                new ElectionService(executor, state.watches, claims)),
+                        new AuthService(executor, auth, state.tokens, config.bcryptCost())
+                                .bindService(),
+                        SessionGrpc.bindService(new SessionService(executor)),
+                        health.bindService());
         return new Services(config, executor, auth, state.tokens, all);
     }
 
@@ -194,7 +202,7 @@ final class MemberServices implements AutoCloseable {
                                         state.heap.budget(),
                                         state.memory,
                                         () ->
-                                                replica.nodeMetrics().bufferedBytes()
+                                                replica.node().metrics().bufferedBytes()
                                                         + peers.queuedBytes())
                                 ::write,
                         services.callCounter()::write));
@@ -216,7 +224,7 @@ final class MemberServices implements AutoCloseable {
     private static StateMemory chargeState(
             MemoryAccount memory, ServerStateMachine machine, Replica replica) {
         StateMemory state = new StateMemory(memory);
-        machine.chargeTo(state, replica.sessionStats());
+        machine.chargeTo(state, replica.node().sessionStats());
         String warning = state.describeExcess();
         if (warning != null) {
             LOG.log(Level.WARNING, warning);

@@ -1,6 +1,5 @@
 package io.jangada.server.member;
 
-import io.jangada.database.Commands;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.kv.Result;
@@ -135,7 +134,6 @@ final class MemberState {
                 node,
                 active,
                 memberView,
-                command -> Commands.encode(command, quota.effectiveBytes()),
                 new Replica.ReplicaSettings(
                         quota::effectiveBytes,
                         config.requestBytesMax(),

@@ -42,7 +42,7 @@ final class StartSummary {
     }
 
     private static String urls(List<MemberUrl> urls) {
-        return quoted(String.join(",", MemberUrl.texts(urls)));
+        return quoted(MemberUrl.join(urls));
     }
 
     /** Quotes a value that could otherwise be read as several fields. */

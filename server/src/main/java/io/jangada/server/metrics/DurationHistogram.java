@@ -25,10 +25,8 @@ public final class DurationHistogram {
 
     private DurationHistogram(double... boundsSeconds) {
         this.boundsSeconds = boundsSeconds;
-        this.boundsNanos = new long[boundsSeconds.length];
-        for (int i = 0; i < boundsSeconds.length; i++) {
-            boundsNanos[i] = Math.round(boundsSeconds[i] * 1e9);
-        }
+        this.boundsNanos =
+                Arrays.stream(boundsSeconds).mapToLong(bound -> Math.round(bound * 1e9)).toArray();
         this.counts = new AtomicLongArray(boundsSeconds.length + 1);
     }
 

@@ -38,12 +38,12 @@ public record MemberMetrics(
         writeStore(out);
         writeJangada(out);
         writeFollowers(out);
-        RepairMetrics.write(replica.nodeMetrics(), out);
+        RepairMetrics.write(replica.node().metrics(), out);
         out.gauge(
                 "jangada_corrupt_alarm",
                 "Whether this member has raised the CORRUPT alarm, and so serves no clients.",
                 replica.isCorrupt() ? 1 : 0);
-        SessionMetrics.write(replica.sessionStats(), out);
+        SessionMetrics.write(replica.node().sessionStats(), out);
         out.histogram(
                 "etcd_disk_wal_fsync_duration_seconds",
                 "The latency distributions of fsync called by WAL.",
@@ -128,7 +128,7 @@ public record MemberMetrics(
         out.beginGauge(
                 "jangada_follower_apply_lag_entries",
                 "Number of committed entries that the follower has not reported as applied.");
-        for (FollowerStatus follower : replica.followers()) {
+        for (FollowerStatus follower : replica.node().followers()) {
             follower.appliedLag()
                     .ifPresent(
                             lag -> out.sample(labels("follower", follower.id().toString()), lag));

@@ -40,40 +40,24 @@ final class ProcessMetrics {
             long used = open.count();
             out.gauge("process_open_fds", "Number of open file descriptors.", used);
             out.gauge("os_fd_used", "The number of used file descriptors.", used);
-            writeNumber(
-                    "status",
-                    RESIDENT,
-                    1024,
-                    out,
-                    "process_resident_memory_bytes",
-                    "Resident memory size in bytes.");
-            writeNumber(
-                    "status",
-                    VIRTUAL,
-                    1024,
-                    out,
-                    "process_virtual_memory_bytes",
-                    "Virtual memory size in bytes.");
-            writeNumber(
-                    "limits",
-                    FILES,
-                    1,
-                    out,
-                    "process_max_fds",
-                    "Maximum number of open file descriptors.");
-            writeNumber("limits", FILES, 1, out, "os_fd_limit", "The file descriptor limit.");
+            String status = Files.readString(SELF.resolve("status"));
+            writeSize(RESIDENT.matcher(status), "process_resident_memory_bytes", "Resident", out);
+            writeSize(VIRTUAL.matcher(status), "process_virtual_memory_bytes", "Virtual", out);
+            Matcher files = FILES.matcher(Files.readString(SELF.resolve("limits")));
+            if (files.find()) {
+                double limit = Double.parseDouble(files.group(1));
+                out.gauge("process_max_fds", "Maximum number of open file descriptors.", limit);
+                out.gauge("os_fd_limit", "The file descriptor limit.", limit);
+            }
         } catch (IOException unreadable) {
             System.getLogger(ProcessMetrics.class.getName())
                     .log(System.Logger.Level.DEBUG, "cannot read /proc/self: " + unreadable);
         }
     }
 
-    private static void writeNumber(
-            String file, Pattern pattern, int unit, PrometheusWriter out, String name, String help)
-            throws IOException {
-        Matcher found = pattern.matcher(Files.readString(SELF.resolve(file)));
-        if (found.find()) {
-            out.gauge(name, help, Double.parseDouble(found.group(1)) * unit);
+    private static void writeSize(Matcher kib, String name, String kind, PrometheusWriter out) {
+        if (kib.find()) {
+            out.gauge(name, kind + " memory size in bytes.", 1024 * Long.parseLong(kib.group(1)));
         }
     }
 }

@@ -16,6 +16,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.etcd.Services;
+import io.jangada.server.etcd.state.PublishAttributes;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.member.MemberServer;
 import io.jangada.server.memory.MemoryAccount;
@@ -143,11 +144,12 @@ public final class TestMember implements AutoCloseable {
         return replica()
                 .memberView()
                 .hasPublished(
-                        replica().self(),
-                        config.leaderPriority(),
-                        config.name(),
-                        MemberUrl.texts(config.advertiseClientUrls()),
-                        config.quotaBytes());
+                        new PublishAttributes(
+                                replica().self(),
+                                config.leaderPriority(),
+                                config.name(),
+                                MemberUrl.texts(config.advertiseClientUrls()),
+                                config.quotaBytes()));
     }
 
     /** Stops the Raft node alone, so that the member keeps its clients but cannot serve them. */

@@ -130,7 +130,7 @@ final class LoginHandler {
                 throw certain ? refusal : EtcdError.BEHIND.exception();
             }
             // A simple token is a log entry, which a member with a full disk cannot propose.
-            if (read == null || (tokens.jwt() == null && executor.replica().isDiskFull())) {
+            if (read == null || (tokens.jwt() == null && executor.replica().node().isDiskFull())) {
                 issueLocalToken(state);
             } else {
                 issueToken(state);

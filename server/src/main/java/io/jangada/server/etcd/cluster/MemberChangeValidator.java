@@ -6,6 +6,7 @@ import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.MemberView;
+import io.jangada.server.etcd.state.MemberView.MemberInfo;
 
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +36,9 @@ public record MemberChangeValidator(
      * change is allowed.
      */
     @Nullable EtcdError validate(MembershipChange change, Members current) {
-        List<MemberView.MemberInfo> all = memberView.entries(current);
-        List<MemberView.MemberInfo> voting =
-                all.stream().filter(MemberView.MemberInfo::voting).toList();
-        MemberView.MemberInfo member =
+        List<MemberInfo> all = memberView.entries(current);
+        List<MemberInfo> voting = all.stream().filter(MemberInfo::voting).toList();
+        MemberInfo member =
                 all.stream().filter(each -> each.id().equals(change.id())).findAny().orElse(null);
         EtcdError conflict =
                 switch (change.findConflict(current, memberView::addresses)) {
@@ -81,7 +81,7 @@ public record MemberChangeValidator(
      * add a second.
      */
     private @Nullable EtcdError checkQuorumAfterAdd(
-            MembershipChange.Add add, List<MemberView.MemberInfo> voting) {
+            MembershipChange.Add add, List<MemberInfo> voting) {
         long started = countStarted(voting);
         boolean second = started == 1 && voting.size() == 1;
         if (add.voter() && !second && started < quorum(voting.size() + 1)) {
@@ -96,12 +96,11 @@ public record MemberChangeValidator(
      * Requires that enough other voters are started and healthy. Removing a learner or a
      * disconnected member cannot make the cluster less healthy.
      */
-    private @Nullable EtcdError checkQuorumAfterRemove(
-            MemberView.MemberInfo member, List<MemberView.MemberInfo> voting) {
+    private @Nullable EtcdError checkQuorumAfterRemove(MemberInfo member, List<MemberInfo> voting) {
         if (!member.voting()) {
             return null;
         }
-        List<MemberView.MemberInfo> others =
+        List<MemberInfo> others =
                 voting.stream().filter(each -> !each.id().equals(member.id())).toList();
         if (countStarted(others) < quorum(others.size())) {
             return EtcdError.NOT_ENOUGH_STARTED;
@@ -112,15 +111,15 @@ public record MemberChangeValidator(
         return countHealthy(voting) - 1 < quorum(voting.size() - 1) ? EtcdError.UNHEALTHY : null;
     }
 
-    private static long countStarted(List<MemberView.MemberInfo> members) {
-        return members.stream().filter(MemberView.MemberInfo::isStarted).count();
+    private static long countStarted(List<MemberInfo> members) {
+        return members.stream().filter(MemberInfo::isStarted).count();
     }
 
     private static int quorum(int members) {
         return members / 2 + 1;
     }
 
-    private long countHealthy(List<MemberView.MemberInfo> members) {
+    private long countHealthy(List<MemberInfo> members) {
         long sinceNanos = System.nanoTime() - HEALTHY_NANOS;
         return members.stream().filter(each -> isConnected(each.id(), sinceNanos)).count();
     }

@@ -18,16 +18,8 @@ import io.jangada.server.etcd.state.Replica;
  * Serves {@code member readmit}. {@code AdminBarrier} has made a linearizable read before the call
  * arrives here, so the member list and the cluster version are current.
  */
-public final class ReadmissionService extends AdminGrpc.AdminImplBase {
-    private final RequestExecutor executor;
-    private final ClusterService cluster;
-    private final BootGuard guard;
-
-    public ReadmissionService(RequestExecutor executor, ClusterService cluster, BootGuard guard) {
-        this.executor = executor;
-        this.cluster = cluster;
-        this.guard = guard;
-    }
+public record ReadmissionService(RequestExecutor executor, ClusterService cluster, BootGuard guard)
+        implements AdminGrpc.AsyncService {
 
     @Override
     public void memberReadmit(

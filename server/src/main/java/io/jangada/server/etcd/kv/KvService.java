@@ -34,14 +34,8 @@ import io.jangada.server.etcd.state.EtcdError;
  * etcd's KV service. Writes go through the Raft log. Reads bypass it, and are linearizable unless
  * the request asks for a serializable read.
  */
-public final class KvService extends KVGrpc.KVImplBase {
-    private final RequestExecutor executor;
-    private final CompactionProgress compactions;
-
-    public KvService(RequestExecutor executor, CompactionProgress compactions) {
-        this.executor = executor;
-        this.compactions = compactions;
-    }
+public record KvService(RequestExecutor executor, CompactionProgress compactions)
+        implements KVGrpc.AsyncService {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> out) {
@@ -60,17 +54,14 @@ public final class KvService extends KVGrpc.KVImplBase {
                 new Compact(request.getRevision()),
                 out::onError,
                 result -> {
-                    Runnable respond = () -> respondCompacted(result.revision(), out);
+                    var body = CompactionResponse.getDefaultInstance();
+                    Runnable respond = () -> executor.respond(out, result.revision(), body);
                     if (request.getPhysical()) {
                         compactions.whenDeleted(request.getRevision(), () -> call.execute(respond));
                     } else {
                         respond.run();
                     }
                 });
-    }
-
-    private void respondCompacted(long revision, StreamObserver<CompactionResponse> out) {
-        executor.respond(out, revision, CompactionResponse.getDefaultInstance());
     }
 
     @Override

@@ -32,7 +32,6 @@ record LeaseListings(ResponseReservation reservation) {
 
     /** Sends {@code head} with the keys of its lease. */
     void sendKeys(
-            CallContext call,
             Store store,
             LeaseTimeToLiveResponse head,
             StreamObserver<LeaseTimeToLiveResponse> out) {
@@ -41,7 +40,7 @@ record LeaseListings(ResponseReservation reservation) {
         if (keys.isEmpty() || store.nextLeasedKey(id, keys.getLast().successor()) == null) {
             LeaseTimeToLiveResponse.Builder response = head.toBuilder();
             keys.forEach(key -> response.addKeys(ResponseMapper.bytes(key.buffer())));
-            sendWhole(call, response.build(), keys.size(), out);
+            sendWhole(response.build(), keys.size(), out);
             return;
         }
         LeasedKeys all = new LeasedKeys(store, id, keys.getFirst());
@@ -49,7 +48,7 @@ record LeaseListings(ResponseReservation reservation) {
             MessageLayout layout =
                     new MessageLayout(LeaseTimeToLiveResponse.getDescriptor()).addFields(head);
             all.addTo(layout, LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER);
-            sendStreamed(call, layout, LeasedKeys.PAGE_BYTES, all::close, out);
+            sendStreamed(layout, LeasedKeys.PAGE_BYTES, all::close);
         } catch (RuntimeException | OutOfMemoryError failure) {
             all.close();
             throw failure;
@@ -57,17 +56,13 @@ record LeaseListings(ResponseReservation reservation) {
     }
 
     /** Sends {@code head} with these leases. */
-    void sendLeases(
-            CallContext call,
-            long[] ids,
-            LeaseLeasesResponse head,
-            StreamObserver<LeaseLeasesResponse> out) {
+    void sendLeases(long[] ids, LeaseLeasesResponse head, StreamObserver<LeaseLeasesResponse> out) {
         if (ids.length <= WHOLE_LEASES_MAX) {
             LeaseLeasesResponse.Builder response = head.toBuilder();
             for (long id : ids) {
                 response.addLeases(status(id));
             }
-            sendWhole(call, response.build(), ids.length, out);
+            sendWhole(response.build(), ids.length, out);
             return;
         }
         MessageLayout.Elements leases =
@@ -91,28 +86,24 @@ record LeaseListings(ResponseReservation reservation) {
                 new MessageLayout(LeaseLeasesResponse.getDescriptor())
                         .addFields(head)
                         .addElements(LeaseLeasesResponse.LEASES_FIELD_NUMBER, leases);
-        sendStreamed(call, layout, (long) Long.BYTES * ids.length, () -> {}, out);
+        sendStreamed(layout, (long) Long.BYTES * ids.length, () -> {});
     }
 
     private static LeaseStatus status(long id) {
         return LeaseStatus.newBuilder().setID(id).build();
     }
 
-    private <T extends Message> void sendWhole(
-            CallContext call, T response, int elements, StreamObserver<T> out) {
-        long bytes = ResponseReservation.costOfWhole(call, response.getSerializedSize());
+    private <T extends Message> void sendWhole(T response, int elements, StreamObserver<T> out) {
+        long bytes =
+                ResponseReservation.costOfWhole(reservation.call(), response.getSerializedSize());
         if (reservation.reserveOrReadAgain(bytes + (long) ELEMENT_BYTES * elements)) {
             out.onNext(response);
             out.onCompleted();
         }
     }
 
-    private void sendStreamed(
-            CallContext call,
-            MessageLayout layout,
-            long heldBytes,
-            Runnable release,
-            StreamObserver<?> out) {
+    private void sendStreamed(MessageLayout layout, long heldBytes, Runnable release) {
+        CallContext call = reservation.call();
         if (layout.bytes() > StreamedMessage.BYTES_MAX) {
             throw Status.RESOURCE_EXHAUSTED
                     .withDescription(
@@ -129,7 +120,7 @@ record LeaseListings(ResponseReservation reservation) {
                 new StreamedMessage(
                         layout, call.blockingExecutor(), StoreReaders::statusOf, release);
         call.whenEnded(message::close);
-        message.sendTo(out);
-        out.onCompleted();
+        message.sendTo(reservation.out());
+        reservation.out().onCompleted();
     }
 }

@@ -118,20 +118,17 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
     }
 
     private void submit(LeaseQuery query, LongConsumer callback) {
-        long deadlineNanos = clock.now() + timeoutNanos;
-        boolean accepted =
-                timer.schedule(
-                        0,
-                        () -> {
-                            if (!closed) {
-                                newQueries.waiting.add(
-                                        new PendingQuery(query, deadlineNanos, callback));
-                                newQueries.sendNextBatch();
-                            } else {
-                                callback.accept(UNKNOWN);
-                            }
-                        });
-        if (!accepted) {
+        PendingQuery pending = new PendingQuery(query, clock.now() + timeoutNanos, callback);
+        Runnable enqueue =
+                () -> {
+                    if (closed) {
+                        callback.accept(UNKNOWN);
+                    } else {
+                        newQueries.waiting.add(pending);
+                        newQueries.sendNextBatch();
+                    }
+                };
+        if (!timer.schedule(0, enqueue)) {
             callback.accept(UNKNOWN);
         }
     }
@@ -264,18 +261,9 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
     public void handlePeerRequest(
             ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) {
         List<LeaseQuery> queries = decodeQueries(request);
-        boolean accepted =
-                timer.schedule(
-                        0,
-                        () ->
-                                queryLocally(
-                                        queries,
-                                        results ->
-                                                callback.accept(
-                                                        results == null
-                                                                ? null
-                                                                : encodeResults(results))));
-        if (!accepted) {
+        Consumer<long @Nullable []> respond =
+                results -> callback.accept(results == null ? null : encodeResults(results));
+        if (!timer.schedule(0, () -> queryLocally(queries, respond))) {
             callback.accept(null);
         }
     }

@@ -31,14 +31,8 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** etcd's Lease service. The keys attached to a lease are deleted when it expires or is revoked. */
-public final class LeaseService extends LeaseGrpc.LeaseImplBase {
-    private final RequestExecutor executor;
-    private final LeaseRenewalBatcher renewals;
-
-    public LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewals) {
-        this.executor = executor;
-        this.renewals = renewals;
-    }
+public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewals)
+        implements LeaseGrpc.AsyncService {
 
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> out) {
@@ -141,7 +135,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
             if (request.getKeys()) {
                 Runnable again = () -> respondWithTimeToLive(call, request, seconds, out);
                 new LeaseListings(new ResponseReservation(call, out, again))
-                        .sendKeys(call, store, response.build(), out);
+                        .sendKeys(store, response.build(), out);
                 return;
             }
         }
@@ -181,6 +175,6 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                 LeaseLeasesResponse.newBuilder()
                         .setHeader(executor.header(store.revision()))
                         .build();
-        new LeaseListings(reservation).sendLeases(call, ids, head, out);
+        new LeaseListings(reservation).sendLeases(ids, head, out);
     }
 }

@@ -17,7 +17,6 @@ import io.jangada.api.v3electionpb.ResignRequest;
 import io.jangada.api.v3electionpb.ResignResponse;
 import io.jangada.kv.Compare;
 import io.jangada.kv.DeleteRange;
-import io.jangada.kv.Key;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Result;
@@ -27,6 +26,7 @@ import io.jangada.kv.Value;
 import io.jangada.kv.auth.Caller;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
+import io.jangada.server.etcd.rpc.RequestMapper;
 import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 
@@ -37,17 +37,9 @@ import java.util.function.Consumer;
  * etcd's Election service for clients. The earliest candidate leads until it resigns or its lease
  * expires.
  */
-public final class ElectionService extends ElectionGrpc.ElectionImplBase {
-    private final RequestExecutor executor;
-    private final WatchDispatcher dispatcher;
-    private final LockClaims claims;
-
-    public ElectionService(
-            RequestExecutor executor, WatchDispatcher dispatcher, LockClaims claims) {
-        this.executor = executor;
-        this.dispatcher = dispatcher;
-        this.claims = claims;
-    }
+public record ElectionService(
+        RequestExecutor executor, WatchDispatcher dispatcher, LockClaims claims)
+        implements ElectionGrpc.AsyncService {
 
     @Override
     public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> out) {
@@ -68,15 +60,14 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> out) {
-        if (!request.hasLeader()) {
-            throw noLeaderKey();
-        }
+        requireLeaderKey(request.hasLeader());
         LeaderKey leader = request.getLeader();
         Value value = Value.copyOf(request.getValue().asReadOnlyByteBuffer());
         long lease = leader.getLease();
         // A request without a lease keeps the key's lease, because a leader key without one would
         // never expire.
-        Put put = new Put(key(leader), value, lease, false, false, lease == 0);
+        Put put =
+                new Put(RequestMapper.key(leader.getKey()), value, lease, false, false, lease == 0);
         executor.proposeStep(
                 whileLeader(leader, put),
                 out::onError,
@@ -93,24 +84,18 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
     /** Also succeeds if the caller is no longer the leader. */
     @Override
     public void resign(ResignRequest request, StreamObserver<ResignResponse> out) {
-        if (!request.hasLeader()) {
-            throw noLeaderKey();
-        }
+        requireLeaderKey(request.hasLeader());
         LeaderKey leader = request.getLeader();
         executor.propose(
-                whileLeader(leader, DeleteRange.of(Span.of(key(leader)))),
+                whileLeader(leader, DeleteRange.of(Span.of(RequestMapper.key(leader.getKey())))),
                 out,
                 ResignResponse.getDefaultInstance());
-    }
-
-    private static Key key(LeaderKey leader) {
-        return Key.copyOf(leader.getKey().asReadOnlyByteBuffer());
     }
 
     private static Txn whileLeader(LeaderKey leader, Operation operation) {
         Compare same =
                 Compare.of(
-                        Span.of(key(leader)),
+                        Span.of(RequestMapper.key(leader.getKey())),
                         Compare.Target.CREATE,
                         Compare.Relation.EQUAL,
                         leader.getRev());
@@ -141,11 +126,13 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         new ElectionObserver(executor, dispatcher, out, request.getName()).start();
     }
 
-    private static StatusRuntimeException noLeaderKey() {
-        return unknown("\"leader\" field must be provided");
-    }
-
     private static StatusRuntimeException unknown(String description) {
         return Status.UNKNOWN.withDescription(description).asRuntimeException();
+    }
+
+    private static void requireLeaderKey(boolean provided) {
+        if (!provided) {
+            throw unknown("\"leader\" field must be provided");
+        }
     }
 }

@@ -15,17 +15,9 @@ import io.jangada.server.etcd.watch.WatchDispatcher;
 import java.util.function.Consumer;
 
 /** etcd's Lock service, for clients that do not build locks from keys and leases themselves. */
-public final class EtcdLockService extends LockGrpc.LockImplBase {
-    private final RequestExecutor executor;
-    private final WatchDispatcher dispatcher;
-    private final LockClaims claims;
-
-    public EtcdLockService(
-            RequestExecutor executor, WatchDispatcher dispatcher, LockClaims claims) {
-        this.executor = executor;
-        this.dispatcher = dispatcher;
-        this.claims = claims;
-    }
+public record EtcdLockService(
+        RequestExecutor executor, WatchDispatcher dispatcher, LockClaims claims)
+        implements LockGrpc.AsyncService {
 
     @Override
     public void lock(LockRequest request, StreamObserver<LockResponse> out) {

@@ -18,14 +18,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /** Lists and disarms the members' CORRUPT alarms. */
-final class CorruptAlarms {
-    private final RequestExecutor executor;
-    private final Replica replica;
-
-    CorruptAlarms(RequestExecutor executor) {
-        this.executor = executor;
-        this.replica = executor.replica();
-    }
+record CorruptAlarms(RequestExecutor executor, Replica replica) {
 
     /** Returns the known alarm of {@code member}, or those of all members for 0. */
     List<AlarmMember> list(long member) {

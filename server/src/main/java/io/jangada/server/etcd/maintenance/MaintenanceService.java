@@ -1,7 +1,7 @@
 package io.jangada.server.etcd.maintenance;
 
-import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.AlarmRequest;
@@ -42,9 +42,11 @@ import io.jangada.server.etcd.state.ReportedVersions;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** etcd's Maintenance service: status, alarms, backups, hashes and leadership transfer. */
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
@@ -55,23 +57,29 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private final StoreHasher hasher;
     private final CorruptAlarms corruptAlarms;
 
-    public MaintenanceService(RequestExecutor executor, BackupSettings settings) {
+    public MaintenanceService(
+            RequestExecutor executor, BackupFormat format, Path dataDir, Path storeDir) {
         this.executor = executor;
         this.replica = executor.replica();
+        Supplier<BackupPolicy> policy =
+                () ->
+                        replica.activeStore()
+                                .strategy()
+                                .backupPolicy(replica::store, dataDir, storeDir);
         this.backups =
                 new BackupSender(
                         replica::snapshot,
                         BackupEncoder.of(replica),
-                        BackupSender.BackupLimits.standard(() -> backupPolicy(settings)),
+                        BackupSender.BackupLimits.standard(policy),
                         BackupLog.of(replica));
-        this.backupFormat = settings.format();
+        this.backupFormat = format;
         this.hasher = new StoreHasher(replica::snapshot);
-        this.corruptAlarms = new CorruptAlarms(executor);
+        this.corruptAlarms = new CorruptAlarms(executor, replica);
     }
 
     /** Returns this service such that a Snapshot call can choose the backup's format. */
-    public BindableService withBackupFormats() {
-        return () -> ServerInterceptors.intercept(this, new BackupFormatInterceptor());
+    public ServerServiceDefinition withBackupFormats() {
+        return ServerInterceptors.intercept(this, new BackupFormatInterceptor());
     }
 
     @Override
@@ -142,7 +150,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                     }
                 };
         CompletableFuture<?> _ =
-                replica.transfer(target).thenAcceptAsync(respond, CallContext.current());
+                replica.node()
+                        .transferLeadership(target)
+                        .thenAcceptAsync(respond, CallContext.current());
     }
 
     /** Responds without a header, as etcd does. */
@@ -289,11 +299,5 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                                 ? EtcdError.NO_DOWNGRADE
                                 : EtcdError.BAD_DOWNGRADE)
                         .exception());
-    }
-
-    private BackupPolicy backupPolicy(BackupSettings settings) {
-        return replica.activeStore()
-                .strategy()
-                .backupPolicy(replica::store, settings.dataDirectory(), settings.storeDirectory());
     }
 }

@@ -1,10 +1,10 @@
 package io.jangada.server.etcd.maintenance;
 
 import com.google.common.base.Suppliers;
+import com.google.common.graph.Traverser;
 import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Descriptors.GenericDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 
 import io.grpc.ServerServiceDefinition;
@@ -31,9 +31,7 @@ import io.jangada.server.memory.Reservation;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -102,23 +100,21 @@ public final class ReflectionService {
         }
         file.getDependencies().forEach(this::add);
         file.getMessageTypes().forEach(this::add);
-        file.getEnumTypes().forEach(this::add);
+        file.getEnumTypes().forEach(this::addSymbol);
         for (ServiceDescriptor service : file.getServices()) {
-            symbols.put(service.getFullName(), file);
-            for (MethodDescriptor method : service.getMethods()) {
-                symbols.put(method.getFullName(), file);
-            }
+            addSymbol(service);
+            service.getMethods().forEach(this::addSymbol);
         }
     }
 
     private void add(Descriptor message) {
-        symbols.put(message.getFullName(), message.getFile());
+        addSymbol(message);
         message.getNestedTypes().forEach(this::add);
-        message.getEnumTypes().forEach(this::add);
+        message.getEnumTypes().forEach(this::addSymbol);
     }
 
-    private void add(EnumDescriptor values) {
-        symbols.put(values.getFullName(), values.getFile());
+    private void addSymbol(GenericDescriptor symbol) {
+        symbols.put(symbol.getFullName(), symbol.getFile());
     }
 
     /** One reflection stream. Responds to each request in order. */
@@ -196,17 +192,11 @@ public final class ReflectionService {
             setError(Status.Code.NOT_FOUND, "not found", response);
             return;
         }
-        Set<FileDescriptor> all = new LinkedHashSet<>();
-        collect(file, all);
+        Iterable<FileDescriptor> all =
+                Traverser.forGraph(FileDescriptor::getDependencies).depthFirstPreOrder(file);
         FileDescriptorResponse.Builder files = FileDescriptorResponse.newBuilder();
         all.forEach(each -> files.addFileDescriptorProto(each.toProto().toByteString()));
         response.setFileDescriptorResponse(files);
-    }
-
-    private static void collect(FileDescriptor file, Set<FileDescriptor> all) {
-        if (all.add(file)) {
-            file.getDependencies().forEach(each -> collect(each, all));
-        }
     }
 
     private static void setError(

@@ -125,7 +125,7 @@ public final class RequestMapper {
         return new Span(key(key), key(end));
     }
 
-    private static Key key(ByteString bytes) {
+    public static Key key(ByteString bytes) {
         return bytes.isEmpty() ? Key.EMPTY : Key.copyOf(bytes.asReadOnlyByteBuffer());
     }
 

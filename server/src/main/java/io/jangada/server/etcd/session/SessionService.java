@@ -27,12 +27,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Jangada's Session service. With authentication, any user may open and close a session. */
-public final class SessionService extends SessionGrpc.SessionImplBase {
-    private final RequestExecutor executor;
-
-    public SessionService(RequestExecutor executor) {
-        this.executor = executor;
-    }
+public record SessionService(RequestExecutor executor) implements SessionGrpc.AsyncService {
 
     @Override
     public void open(SessionOpenRequest request, StreamObserver<SessionOpenResponse> out) {

@@ -57,18 +57,16 @@ public final class MemberAttributes {
     void publish(PublishAttributes attributes) {
         LinkedHashMap<ServerId, PublishAttributes> next = new LinkedHashMap<>(published);
         PublishAttributes before = next.remove(attributes.member());
-        if (before != null && attributes.name().isEmpty()) {
-            next.put(
-                    attributes.member(),
-                    new PublishAttributes(
-                            attributes.member(),
-                            before.priority(),
-                            before.name(),
-                            attributes.clientUrls(),
-                            attributes.quotaBytes()));
-        } else {
-            next.put(attributes.member(), attributes);
-        }
+        PublishAttributes kept =
+                before != null && attributes.name().isEmpty() ? before : attributes;
+        next.put(
+                attributes.member(),
+                new PublishAttributes(
+                        attributes.member(),
+                        kept.priority(),
+                        kept.name(),
+                        attributes.clientUrls(),
+                        attributes.quotaBytes()));
         if (next.size() > MEMBERS_MAX) {
             next.pollFirstEntry();
         }

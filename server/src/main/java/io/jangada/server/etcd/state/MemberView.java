@@ -94,11 +94,9 @@ public record MemberView(
                 configuration.isVoter(id) || configuration.joining().contains(id));
     }
 
-    /** Returns whether these are the attributes that member {@code id} published last. */
-    public boolean hasPublished(
-            ServerId id, int priority, String name, List<String> clientUrls, long quotaBytes) {
-        return new PublishAttributes(id, priority, name, clientUrls, quotaBytes)
-                .equals(attributes.get(id));
+    /** Returns whether these are the attributes that their member published last. */
+    public boolean hasPublished(PublishAttributes wanted) {
+        return wanted.equals(attributes.get(wanted.member()));
     }
 
     /**

@@ -20,7 +20,7 @@ import java.util.List;
  * @param name empty if the command carries no name
  * @param quotaBytes 0 if the command carries no quota
  */
-record PublishAttributes(
+public record PublishAttributes(
         ServerId member, int priority, String name, List<String> clientUrls, long quotaBytes) {
     /** No store command starts with any of these bytes. */
     private static final byte TAG_WITHOUT_NAME = (byte) 0xA1;
@@ -28,7 +28,7 @@ record PublishAttributes(
     private static final byte TAG = (byte) 0xA2;
     private static final byte TAG_WITH_QUOTA = (byte) 0xA6;
 
-    PublishAttributes {
+    public PublishAttributes {
         clientUrls = List.copyOf(clientUrls);
     }
 
@@ -43,7 +43,7 @@ record PublishAttributes(
                         || command.at(0) == TAG_WITH_QUOTA);
     }
 
-    Bytes encode() {
+    public Bytes encode() {
         List<Bytes> texts = new ArrayList<>();
         texts.add(Bytes.utf8(name));
         clientUrls.forEach(url -> texts.add(Bytes.utf8(url)));

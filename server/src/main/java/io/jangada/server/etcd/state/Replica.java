@@ -15,18 +15,14 @@ import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.node.Clock;
-import io.jangada.node.FollowerStatus;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.Node;
-import io.jangada.node.NodeMetrics;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
-import io.jangada.node.TransferOutcome;
 import io.jangada.node.session.RequestId;
-import io.jangada.node.session.SessionStats;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
@@ -34,11 +30,9 @@ import io.jangada.raft.Status;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -56,7 +50,6 @@ public final class Replica implements TimerHost {
     private final Node<Result> node;
     private final Supplier<ActiveStore> store;
     private final MemberView memberView;
-    private final Function<Command, Bytes> codec;
     private final ReplicaSettings settings;
     private final TimeoutClassifier timeoutClassifier;
     private final ServerCounters counters;
@@ -84,13 +77,11 @@ public final class Replica implements TimerHost {
 
     /**
      * @param store supplies the current store, which is replaced when the node restores a snapshot
-     * @param codec encodes a command for the node's {@link ServerStateMachine}
      */
     public Replica(
             Node<Result> node,
             Supplier<ActiveStore> store,
             MemberView memberView,
-            Function<Command, Bytes> codec,
             ReplicaSettings settings,
             TimeoutClassifier timeoutClassifier,
             ServerCounters counters,
@@ -100,7 +91,6 @@ public final class Replica implements TimerHost {
         this.node = node;
         this.store = store;
         this.memberView = memberView;
-        this.codec = codec;
         this.settings = settings;
         this.timeoutClassifier = timeoutClassifier;
         this.counters = counters;
@@ -132,7 +122,7 @@ public final class Replica implements TimerHost {
 
     /** Returns the log entry for {@code command}. */
     public Bytes encode(Caller caller, Command command) {
-        return Commands.withCaller(caller, codec.apply(command));
+        return Commands.withCaller(caller, Commands.encode(command, quotaBytes()));
     }
 
     /** Returns the log entry for a change of users or roles. */
@@ -145,7 +135,7 @@ public final class Replica implements TimerHost {
         if (isTooLarge(bytes)) {
             callback.accept(new Outcome.Refused<>(Reason.TOO_LARGE));
         } else {
-            propose(bytes, callback);
+            CompletableFuture<?> _ = node.propose(bytes).thenAccept(callback);
         }
     }
 
@@ -162,10 +152,6 @@ public final class Replica implements TimerHost {
         }
     }
 
-    public SessionStats sessionStats() {
-        return node.sessionStats();
-    }
-
     private boolean isTooLarge(Bytes command) {
         return command.size() > settings.commandBytesMax()
                 || (command.size() > UNSPLIT_COMMAND_BYTES_MAX && isRequestLimitHeld());
@@ -175,10 +161,6 @@ public final class Replica implements TimerHost {
     public boolean isRequestLimitHeld() {
         return settings.commandBytesMax() > UNSPLIT_COMMAND_BYTES_MAX
                 && node.clusterVersion() < SPLIT_COMMANDS_VERSION;
-    }
-
-    private void propose(Bytes command, Consumer<Outcome<Result>> callback) {
-        CompletableFuture<?> _ = node.propose(command).thenAccept(callback);
     }
 
     /**
@@ -242,24 +224,6 @@ public final class Replica implements TimerHost {
         CompletableFuture<?> _ = node.snapshot().thenAccept(callback);
     }
 
-    /**
-     * Publishes this member's leader priority, name, client URLs and quota (0 for none) through the
-     * log.
-     */
-    public void publishAttributes(
-            int priority,
-            String name,
-            List<String> urls,
-            long quotaBytes,
-            Consumer<Outcome<Result>> callback) {
-        propose(new PublishAttributes(self, priority, name, urls, quotaBytes).encode(), callback);
-    }
-
-    /** Transfers leadership to {@code to}, or to the most up-to-date member if that is null. */
-    public CompletableFuture<TransferOutcome> transfer(@Nullable ServerId to) {
-        return node.transferLeadership(to);
-    }
-
     public TimeoutClassifier timeoutClassifier() {
         return timeoutClassifier;
     }
@@ -309,15 +273,6 @@ public final class Replica implements TimerHost {
         return node.status();
     }
 
-    /** See {@link Node#followers}. */
-    public List<FollowerStatus> followers() {
-        return node.followers();
-    }
-
-    public NodeMetrics nodeMetrics() {
-        return node.metrics();
-    }
-
     /** Returns the leader of the current term, or null if this member knows none. */
     public @Nullable ServerId leader() {
         return node.status().leader();
@@ -348,20 +303,10 @@ public final class Replica implements TimerHost {
                 || (engine != null && engine.isDiskFull());
     }
 
-    /** Returns whether this member rejects every proposal for lack of disk space. */
-    public boolean isDiskFull() {
-        return node.isDiskFull();
-    }
-
     static boolean isOverQuota(Store store, long quotaBytes) {
         // Below nine tenths of the quota the next write is accepted, for example after a restart
         // with a larger quota.
         return store.isFull() && store.bytes() >= quotaBytes - quotaBytes / 10;
-    }
-
-    /** Returns whether a write would be rejected now because too many are pending. */
-    public boolean isBusy() {
-        return node.isBusy();
     }
 
     /**

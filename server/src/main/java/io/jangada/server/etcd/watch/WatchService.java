@@ -14,21 +14,12 @@ import io.jangada.server.streaming.MessageBatch;
  * etcd's Watch service: streams changes, live or from a past revision. A stream carries any number
  * of watchers.
  */
-public final class WatchService extends WatchGrpc.WatchImplBase {
+public record WatchService(
+        RequestExecutor executor, WatchDispatcher dispatcher, ServiceLimits limits)
+        implements WatchGrpc.AsyncService {
 
     /** A stream's objects, and the short backlog for which it needs no further reservation. */
     private static final int STREAM_BYTES = 4 << 10;
-
-    private final RequestExecutor executor;
-    private final WatchDispatcher dispatcher;
-    private final ServiceLimits limits;
-
-    public WatchService(
-            RequestExecutor executor, WatchDispatcher dispatcher, ServiceLimits limits) {
-        this.executor = executor;
-        this.dispatcher = dispatcher;
-        this.limits = limits;
-    }
 
     @Override
     public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {

@@ -212,9 +212,7 @@ final class WatchStream
         }
         if (refusal != null) {
             send(
-                    WatchResponse.newBuilder()
-                            .setHeader(executor.header(revision))
-                            .setWatchId(NO_WATCH_ID)
+                    responseBuilder(NO_WATCH_ID, revision)
                             .setCreated(true)
                             .setCanceled(true)
                             .setCancelReason(refusal)

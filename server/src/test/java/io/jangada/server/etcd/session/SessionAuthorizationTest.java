@@ -97,7 +97,7 @@ final class SessionAuthorizationTest {
                 .isEqualTo(NO_USER);
         assertThat(Rejection.of(() -> kv(attempt(anonymous, session, 2)).put(put("a", "1"))))
                 .isEqualTo(NO_USER);
-        assertThat(member.replica().sessionStats().requests()).isEqualTo(1);
+        assertThat(member.replica().node().sessionStats().requests()).isEqualTo(1);
         assertThat(open(as("ann"), 0)).hasSize(32);
         assertThat(kv(as("ann", 2)).put(put("a", "1")).hasPrevKv()).isFalse();
     }
@@ -141,7 +141,7 @@ final class SessionAuthorizationTest {
         var first = auth(root).authDisable(AuthDisableRequest.getDefaultInstance());
         assertThat(auth(root).authDisable(AuthDisableRequest.getDefaultInstance()))
                 .isEqualTo(first);
-        assertThat(member.replica().sessionStats().retriesAnswered()).isEqualTo(2);
+        assertThat(member.replica().node().sessionStats().retriesAnswered()).isEqualTo(2);
     }
 
     /** The request's fingerprint is in the log, where it must not help to guess the password. */
