@@ -52,7 +52,7 @@ class OverloadIT {
 
         System.out.print(OverloadResult.header() + result.table());
         RunCounts all = result.total();
-        assertThat(all.recordFailure().keySet())
+        assertThat(all.failures().keySet())
                 .as("failures other than rejections")
                 .isSubsetOf("deadline exceeded", "UNAVAILABLE: " + OpenLoopLoad.BEHIND);
         assertThat(all.terms()).as("terms seen (no leader change)").hasSize(1);

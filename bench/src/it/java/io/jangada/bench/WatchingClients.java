@@ -17,7 +17,6 @@ import io.jangada.bench.scenario.OverloadBench;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -63,10 +62,7 @@ final class WatchingClients implements OverloadBench.BackgroundClients {
                                 .build());
             }
         }
-        var _ =
-                Polling.until(
-                        "not all watches were created",
-                        () -> watches.get() == WATCHES ? Optional.of(true) : Optional.empty());
+        Polling.untilTrue("not all watches were created", () -> watches.get() == WATCHES);
         writer.start();
     }
 
@@ -135,10 +131,7 @@ final class WatchingClients implements OverloadBench.BackgroundClients {
         stopping = true;
         try {
             writer.join();
-            var _ =
-                    Polling.until(
-                            "not all acknowledged changes were delivered",
-                            () -> isAllReceived() ? Optional.of(true) : Optional.empty());
+            Polling.untilTrue("not all acknowledged changes were delivered", () -> isAllReceived());
         } catch (InterruptedException stopped) {
             throw new IllegalStateException(stopped);
         } finally {

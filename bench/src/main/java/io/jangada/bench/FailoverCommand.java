@@ -1,20 +1,15 @@
 package io.jangada.bench;
 
-import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.scenario.FailoverBench;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.concurrent.Callable;
 
 /** The {@code bench failover} command. */
 @Command(
         name = "failover",
-        mixinStandardHelpOptions = true,
         description = {
             "Measures the pause in writes when the leader is killed.",
             "Repeatedly kills the leader of three Jangada members and of three etcd members,",
@@ -23,7 +18,7 @@ import java.util.concurrent.Callable;
             "125 to 250 ms and is retried on the next member. All acknowledged puts are read",
             "back."
         })
-final class FailoverCommand implements Callable<Integer> {
+final class FailoverCommand extends BenchCommand {
     @Option(
             names = "--times",
             paramLabel = "N",
@@ -53,15 +48,9 @@ final class FailoverCommand implements Callable<Integer> {
             description = "Election timeout in milliseconds (default: ${DEFAULT-VALUE}).")
     int electionMillis;
 
-    @Mixin RunDirectory folder = new RunDirectory();
-
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        Path run = folder.create();
-        FailoverBench.FailoverResult result =
-                new FailoverBench(times, clients, warmUp, electionMillis).run(run);
+    void run() throws IOException, InterruptedException {
+        var result = folder.use(new FailoverBench(times, clients, warmUp, electionMillis)::run);
         System.out.print(result.table() + result.target());
-        RunDirectory.delete(run);
-        return 0;
     }
 }

@@ -1,21 +1,16 @@
 package io.jangada.bench;
 
 import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
-import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.scenario.JoinBench;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.concurrent.Callable;
 
 /** The {@code bench join} command. */
 @Command(
         name = "join",
-        mixinStandardHelpOptions = true,
         description = {
             "Measures how long an empty member takes to catch up and become a voter.",
             "The other three have compacted their logs, so it needs a snapshot. Times run",
@@ -24,7 +19,7 @@ import java.util.concurrent.Callable;
             "and the latency of two concurrent writers. Runs Jangada, then etcd. All",
             "acknowledged puts are read back."
         })
-final class JoinCommand implements Callable<Integer> {
+final class JoinCommand extends BenchCommand {
     @Option(
             names = "--mib",
             paramLabel = "MIB",
@@ -33,18 +28,13 @@ final class JoinCommand implements Callable<Integer> {
                     "MiB of values to store before the member joins (default: ${DEFAULT-VALUE}).")
     int mebibytes;
 
-    @Mixin RunDirectory folder = new RunDirectory();
-
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    void run() throws IOException, InterruptedException {
         JoinBench bench = new JoinBench(mebibytes);
         StringBuilder table = new StringBuilder(JoinBench.JoinResult.header());
         for (ServerProduct product : ServerProduct.COMPARED) {
-            Path run = folder.create();
-            table.append(bench.run(product, run).line());
-            RunDirectory.delete(run);
+            table.append(folder.use(run -> bench.run(product, run)).line());
         }
         System.out.print(table);
-        return 0;
     }
 }

@@ -1,25 +1,20 @@
 package io.jangada.bench;
 
-import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.library.LibraryBench;
 import io.jangada.bench.library.LibraryReport;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.Callable;
 
 /** The {@code bench library} command. */
 @Command(
         name = "library",
-        mixinStandardHelpOptions = true,
         description = {
             "Compares the Raft library with jraft-core 1.3.15.",
             "Each runs three members in one JVM, over loopback, with fsync. The leader gets",
@@ -27,7 +22,7 @@ import java.util.concurrent.Callable;
             "A B B A. Any failed proposal fails the run, and every member must have applied",
             "every acknowledged entry."
         })
-final class LibraryCommand implements Callable<Integer> {
+final class LibraryCommand extends BenchCommand {
     @Option(
             names = "--seconds",
             paramLabel = "S",
@@ -44,8 +39,6 @@ final class LibraryCommand implements Callable<Integer> {
                             + " ${DEFAULT-VALUE}).")
     double warmUp;
 
-    @Mixin RunDirectory folder = new RunDirectory();
-
     @Option(
             names = "--json",
             paramLabel = "FILE",
@@ -53,14 +46,11 @@ final class LibraryCommand implements Callable<Integer> {
     @Nullable Path json;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        Path run = folder.create();
-        List<LibraryReport.InFlightResult> rows = new LibraryBench(seconds, warmUp).run(run);
+    void run() throws IOException, InterruptedException {
+        var rows = folder.use(new LibraryBench(seconds, warmUp)::run);
         System.out.print(LibraryReport.table(rows));
         if (json != null) {
             Files.writeString(json, LibraryReport.json(rows, seconds) + "\n");
         }
-        RunDirectory.delete(run);
-        return 0;
     }
 }

@@ -1,7 +1,6 @@
 package io.jangada.bench;
 
 import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.scenario.ClusterBench;
 import io.jangada.bench.scenario.ClusterBenchReport;
 
@@ -9,14 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 /** Entry point of the benchmarks. Without a subcommand it compares the server with etcd. */
 @Command(
@@ -34,7 +31,6 @@ import java.util.concurrent.Callable;
             CapacityCommand.class,
             MicroCommand.class
         },
-        mixinStandardHelpOptions = true,
         description = {
             "Compares three members of Jangada with three members of etcd.",
             "One client program loads both, on the same disk, with fsync, using 100,000 keys",
@@ -51,7 +47,7 @@ import java.util.concurrent.Callable;
             "  jangada bench restart --help               describe another benchmark",
             "  jangada bench micro StepBench"
         })
-public final class Main implements Callable<Integer> {
+public final class Main extends BenchCommand {
     @Option(
             names = "--seconds",
             paramLabel = "S",
@@ -76,8 +72,6 @@ public final class Main implements Callable<Integer> {
                     "Run only the rows whose name contains all of these words (default: all rows).")
     List<String> words = List.of();
 
-    @Mixin RunDirectory folder = new RunDirectory();
-
     @Option(
             names = "--json",
             paramLabel = "FILE",
@@ -96,17 +90,13 @@ public final class Main implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    void run() throws IOException, InterruptedException {
         List<ClusterBench.BenchWorkload> rows = ClusterBench.rows(words);
         ClusterBench bench = new ClusterBench(seconds, warmUp);
-        Path run = folder.create();
-        List<ClusterBench.WorkloadResult> results =
-                bench.run(run, rows, ProcessCluster.ServerProduct.ETCD);
+        var results = folder.use(run -> bench.run(run, rows, ProcessCluster.ServerProduct.ETCD));
         System.out.print(ClusterBenchReport.table(results));
         if (json != null) {
             Files.writeString(json, ClusterBenchReport.json(results, seconds) + "\n");
         }
-        RunDirectory.delete(run);
-        return 0;
     }
 }

@@ -9,24 +9,21 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 
 /** The {@code bench micro} command. */
 @Command(
         name = "micro",
-        mixinStandardHelpOptions = true,
         description = {
             "Runs JMH microbenchmarks of single components.",
             "StepBench measures the Raft core, JournalBench the write-ahead log and",
             "StoreBench the key-value store."
         })
-final class MicroCommand implements Callable<Integer> {
+final class MicroCommand extends BenchCommand {
     @Parameters(
             arity = "0..1",
             defaultValue = "",
@@ -49,10 +46,8 @@ final class MicroCommand implements Callable<Integer> {
             description = "Number of fresh JVMs for each benchmark (default: ${DEFAULT-VALUE}).")
     int forks;
 
-    @Mixin RunDirectory folder = new RunDirectory();
-
     @Override
-    public Integer call() throws IOException, RunnerException {
+    void run() throws IOException, RunnerException {
         Path run = folder.create();
         TimeValue time = TimeValue.milliseconds((long) (seconds * 1000));
         new Runner(
@@ -66,6 +61,5 @@ final class MicroCommand implements Callable<Integer> {
                                 .build())
                 .run();
         RunDirectory.delete(run);
-        return 0;
     }
 }

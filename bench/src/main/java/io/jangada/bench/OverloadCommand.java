@@ -1,23 +1,18 @@
 package io.jangada.bench;
 
 import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
-import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.scenario.OverloadBench;
 import io.jangada.bench.scenario.OverloadResult;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 /** The {@code bench overload} command. */
 @Command(
         name = "overload",
-        mixinStandardHelpOptions = true,
         description = {
             "Measures goodput when a cluster is offered up to ten times its capacity.",
             "Transactions of 100 puts of 32 bytes go to three members at a fixed rate,",
@@ -27,7 +22,7 @@ import java.util.concurrent.Callable;
             "The capacity is the best goodput of 64 closed-loop clients. The row \"closed\"",
             "measures them once more, and the peak is the highest goodput of any row."
         })
-final class OverloadCommand implements Callable<Integer> {
+final class OverloadCommand extends BenchCommand {
     @Option(
             names = "--seconds",
             paramLabel = "S",
@@ -45,20 +40,15 @@ final class OverloadCommand implements Callable<Integer> {
     @Option(names = "--without-etcd", description = "Measure only Jangada.")
     boolean withoutEtcd;
 
-    @Mixin RunDirectory folder = new RunDirectory();
-
     @Override
-    public Integer call() throws IOException {
-        Path run = folder.create();
+    void run() throws IOException, InterruptedException {
         OverloadBench bench = new OverloadBench(seconds, times, 1);
         StringBuilder table = new StringBuilder(OverloadResult.header());
         for (ServerProduct product : ServerProduct.COMPARED) {
             if (product == ServerProduct.JANGADA || !withoutEtcd) {
-                table.append(bench.run(product, run).table());
+                table.append(folder.use(run -> bench.run(product, run)).table());
             }
         }
         System.out.print(table);
-        RunDirectory.delete(run);
-        return 0;
     }
 }

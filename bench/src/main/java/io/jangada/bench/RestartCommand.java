@@ -1,21 +1,16 @@
 package io.jangada.bench;
 
 import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
-import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.scenario.RestartBench;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.concurrent.Callable;
 
 /** The {@code bench restart} command. */
 @Command(
         name = "restart",
-        mixinStandardHelpOptions = true,
         description = {
             "Measures how long a killed follower takes to serve again.",
             "The time runs from the start of its process until it serves a linearizable read,",
@@ -23,7 +18,7 @@ import java.util.concurrent.Callable;
             "ask for no snapshots, so that the log is as long as the product lets it grow. In",
             "the second the log is short. Files are in the page cache."
         })
-final class RestartCommand implements Callable<Integer> {
+final class RestartCommand extends BenchCommand {
     @Option(
             names = "--mib",
             paramLabel = "MIB",
@@ -38,18 +33,13 @@ final class RestartCommand implements Callable<Integer> {
             description = "Number of restarts for each case (default: ${DEFAULT-VALUE}).")
     int times;
 
-    @Mixin RunDirectory folder = new RunDirectory();
-
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    void run() throws IOException, InterruptedException {
         RestartBench bench = new RestartBench(mebibytes, times);
         StringBuilder table = new StringBuilder(RestartBench.RestartResult.header());
         for (ServerProduct product : ServerProduct.COMPARED) {
-            Path run = folder.create();
-            bench.run(product, run).forEach(row -> table.append(row.line()));
-            RunDirectory.delete(run);
+            folder.use(run -> bench.run(product, run)).forEach(row -> table.append(row.line()));
         }
         System.out.print(table);
-        return 0;
     }
 }

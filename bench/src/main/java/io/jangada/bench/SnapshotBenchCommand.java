@@ -1,20 +1,15 @@
 package io.jangada.bench;
 
-import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.scenario.SnapshotBench;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.concurrent.Callable;
 
 /** The {@code bench image} command, which measures the cost of snapshots. */
 @Command(
         name = "image",
-        mixinStandardHelpOptions = true,
         description = {
             "Measures how writing snapshots affects put latency.",
             "One uninterrupted run on three Jangada members compares puts during and between",
@@ -22,7 +17,7 @@ import java.util.concurrent.Callable;
             "They are held at cluster version 1: the store on disk writes no such snapshots.",
             "Any failed operation fails the run, and all acknowledged keys are read back."
         })
-final class SnapshotBenchCommand implements Callable<Integer> {
+final class SnapshotBenchCommand extends BenchCommand {
     @Option(
             names = "--mib",
             paramLabel = "MIB",
@@ -60,14 +55,9 @@ final class SnapshotBenchCommand implements Callable<Integer> {
             description = "MiB of log between two snapshots (default: ${DEFAULT-VALUE}).")
     int logMebibytes;
 
-    @Mixin RunDirectory folder = new RunDirectory();
-
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        Path run = folder.create();
+    void run() throws IOException, InterruptedException {
         SnapshotBench bench = new SnapshotBench(mebibytes, clients, warmUp, seconds, logMebibytes);
-        System.out.print(bench.run(run).table());
-        RunDirectory.delete(run);
-        return 0;
+        System.out.print(folder.use(bench::run).table());
     }
 }

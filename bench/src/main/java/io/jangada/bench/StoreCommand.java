@@ -1,7 +1,6 @@
 package io.jangada.bench;
 
 import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
-import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.load.ClosedLoopLoad;
 import io.jangada.bench.load.ClosedLoopLoad.OperationKind;
 import io.jangada.bench.scenario.ClusterBench;
@@ -10,25 +9,21 @@ import io.jangada.bench.scenario.LargeStoreBench.StoreCost;
 import io.jangada.bench.scenario.StoreReport;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 /** The {@code bench store} command. */
 @Command(
         name = "store",
-        mixinStandardHelpOptions = true,
         description = {
             "Measures what a large store costs in memory, disk, restart and join time.",
             "Three members of Jangada, with the default memory budget, and then of etcd",
             "store values of 1 KiB, once for each number of keys. Last, puts and gets on",
             "data that fits the cache are compared with Jangada's in-memory store."
         })
-final class StoreCommand implements Callable<Integer> {
+final class StoreCommand extends BenchCommand {
 
     /** Four members with etcd's overhead, and a snapshot on its way to the fourth. */
     private static final long DISK_BYTES_PER_KEY = 8 << 10;
@@ -82,20 +77,14 @@ final class StoreCommand implements Callable<Integer> {
                             + " the store's cache (default: ${DEFAULT-VALUE}).")
     int hotKeys;
 
-    @Mixin RunDirectory folder = new RunDirectory();
-
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    void run() throws IOException, InterruptedException {
         if (keys < 0 || scale < 1 || times < 1) {
             throw new IllegalArgumentException(
                     "--keys must be at least 0, and --scale and --times at least 1; were %d, %d and %d"
                             .formatted(keys, scale, times));
         }
-        if (hotKeys < 1 || hotKeys > ClosedLoopLoad.KEYS) {
-            throw new IllegalArgumentException(
-                    "--hot-keys must be from 1 to %d, was %d"
-                            .formatted(ClosedLoopLoad.KEYS, hotKeys));
-        }
+        requireFromOneTo(ClosedLoopLoad.KEYS, "--hot-keys", hotKeys);
         if (keys > 0) {
             folder.requireFreeBytes((double) keys * scale * DISK_BYTES_PER_KEY, "lower --scale");
             // The larger store goes first, so that a machine that cannot hold it fails early.
@@ -108,22 +97,14 @@ final class StoreCommand implements Callable<Integer> {
         if (seconds != 0) {
             compareWithMemory();
         }
-        return 0;
     }
 
     private StoreCost compareWithEtcd(long count) throws IOException, InterruptedException {
-        StoreCost ours = measure(ServerProduct.JANGADA, count);
-        StoreCost etcd = measure(ServerProduct.ETCD, count);
+        var bench = new LargeStoreBench(times);
+        StoreCost ours = folder.use(run -> bench.run(ServerProduct.JANGADA, count, run));
+        StoreCost etcd = folder.use(run -> bench.run(ServerProduct.ETCD, count, run));
         System.out.println(StoreReport.againstEtcd(count, ours, etcd));
         return ours;
-    }
-
-    private StoreCost measure(ServerProduct product, long count)
-            throws IOException, InterruptedException {
-        Path run = folder.create();
-        StoreCost cost = new LargeStoreBench(times).run(product, count, run);
-        RunDirectory.delete(run);
-        return cost;
     }
 
     private void compareWithMemory() throws IOException, InterruptedException {
@@ -131,11 +112,8 @@ final class StoreCommand implements Callable<Integer> {
                 List.of(
                         new ClusterBench.BenchWorkload(OperationKind.PUT, 100, false),
                         new ClusterBench.BenchWorkload(OperationKind.GET, 100, false));
-        Path run = folder.create();
-        var results =
-                new ClusterBench(seconds, warmUp, hotKeys)
-                        .run(run, rows, ServerProduct.JANGADA_IN_MEMORY);
-        RunDirectory.delete(run);
+        var bench = new ClusterBench(seconds, warmUp, hotKeys);
+        var results = folder.use(run -> bench.run(run, rows, ServerProduct.JANGADA_IN_MEMORY));
         System.out.print(StoreReport.againstMemory(results));
     }
 }

@@ -22,12 +22,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 
 /** The {@code bench targets} command. */
 @Command(
         name = "targets",
-        mixinStandardHelpOptions = true,
         description = {
             "Measures every performance target beside etcd or jraft, and prints Markdown.",
             "The members have default settings. A missed target is marked in the table; only",
@@ -54,7 +52,7 @@ import java.util.concurrent.Callable;
             "  jangada bench targets --results all.json --row start,idle   repeat two rows",
             "  jangada bench targets --results all.json --report           measure nothing"
         })
-final class TargetsCommand implements Callable<Integer> {
+final class TargetsCommand extends BenchCommand {
     @Option(
             names = "--row",
             paramLabel = "ROW",
@@ -81,10 +79,8 @@ final class TargetsCommand implements Callable<Integer> {
 
     @Mixin TargetLengths lengths = new TargetLengths();
 
-    @Mixin RunDirectory folder = new RunDirectory();
-
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    void run() throws IOException, InterruptedException {
         Set<TargetRow> rows = TargetRow.select(labels);
         lengths.validate();
         requireParentDirectory("--results", resultsFile);
@@ -96,7 +92,7 @@ final class TargetsCommand implements Callable<Integer> {
                         "--report needs a --results file from an earlier run");
             }
             report(results.figures());
-            return 0;
+            return;
         }
         Path run = folder.create();
         TargetsBench bench = new TargetsBench(rows, lengths, results, run);
@@ -110,11 +106,9 @@ final class TargetsCommand implements Callable<Integer> {
         }
         if (!failures.isEmpty()) {
             failures.forEach(BenchOutput::progress);
-            BenchOutput.progress("the members' logs are in " + run);
-            return 1;
+            throw new IOException("the members' logs are in " + run);
         }
         RunDirectory.delete(run);
-        return 0;
     }
 
     private static void requireParentDirectory(String flag, @Nullable Path file) {

@@ -3,6 +3,7 @@ package io.jangada.bench.cluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Runs short commands, such as {@code jangada get}. */
 public final class ExternalCommands {
@@ -19,5 +20,13 @@ public final class ExternalCommands {
             throw new IOException(String.join(" ", command) + " failed: " + output.strip());
         }
         return output;
+    }
+
+    /** Gives a process {@code seconds} to exit, and then sends it SIGKILL. */
+    public static void awaitExitOrKill(Process process, long seconds) {
+        process.onExit().completeOnTimeout(process, seconds, TimeUnit.SECONDS).join();
+        if (process.isAlive()) {
+            process.destroyForcibly();
+        }
     }
 }

@@ -8,8 +8,6 @@ import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 
-import java.util.Optional;
-
 /**
  * Opens the connections that carry measured load. The load generator shares the cores with the
  * members, so these connections do as little as gRPC allows: all use one event loop, which also
@@ -35,11 +33,10 @@ final class LoadChannels {
                         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                         .build();
         try {
-            return Polling.until(
+            Polling.untilTrue(
                     "no connection to " + channel.authority(),
-                    () ->
-                            Optional.of(channel)
-                                    .filter(it -> it.getState(true) == ConnectivityState.READY));
+                    () -> channel.getState(true) == ConnectivityState.READY);
+            return channel;
         } catch (IllegalStateException unreachable) {
             channel.shutdownNow();
             throw unreachable;

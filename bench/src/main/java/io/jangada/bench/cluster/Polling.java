@@ -1,10 +1,7 @@
 package io.jangada.bench.cluster;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -37,26 +34,15 @@ public final class Polling {
         throw new IllegalStateException(failureMessage + " within " + timeoutSeconds + " seconds");
     }
 
-    /**
-     * Waits until a load on {@code product} is {@code done}; throws as soon as it reports a
-     * failure.
-     */
-    public static void untilDone(
-            String product,
-            String failureMessage,
-            long timeoutSeconds,
-            AtomicReference<@Nullable String> failure,
-            BooleanSupplier done) {
+    /** Waits for at most a minute until {@code condition} holds. */
+    public static void untilTrue(String failureMessage, BooleanSupplier condition) {
+        untilTrue(failureMessage, DEFAULT_TIMEOUT_SECONDS, condition);
+    }
+
+    public static void untilTrue(String failureMessage, long seconds, BooleanSupplier condition) {
         until(
-                product + ": " + failureMessage,
-                timeoutSeconds,
-                () -> {
-                    boolean isDone = done.getAsBoolean();
-                    String failed = failure.get();
-                    if (failed != null) {
-                        throw new IllegalStateException(product + ": " + failed);
-                    }
-                    return isDone ? Optional.of(true) : Optional.empty();
-                });
+                failureMessage,
+                seconds,
+                () -> Optional.of(condition.getAsBoolean()).filter(is -> is));
     }
 }

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -61,16 +62,11 @@ public final class ProcessCluster implements AutoCloseable {
             if (this == ETCD) {
                 return List.of("etcd", "--log-level", "error");
             }
-            String launcher = launcher();
-            return this == JANGADA
-                    ? List.of(launcher, "server", "--log-level", "warn")
-                    : List.of(
-                            launcher,
-                            "server",
-                            "--log-level",
-                            "warn",
-                            "--max-cluster-version",
-                            "1");
+            var command = new ArrayList<>(List.of(launcher(), "server", "--log-level", "warn"));
+            if (this == JANGADA_IN_MEMORY) {
+                command.addAll(List.of("--max-cluster-version", "1"));
+            }
+            return command;
         }
     }
 
@@ -127,12 +123,7 @@ public final class ProcessCluster implements AutoCloseable {
         this.peerPorts = LoopbackPorts.free(founders);
     }
 
-    /** Starts three members with their data under {@code directory}, and waits until all serve. */
-    public static ProcessCluster start(ServerProduct product, Path directory) throws IOException {
-        return start(product, directory, List.of());
-    }
-
-    /** Starts a cluster whose members get {@code flags} in addition to the standard ones. */
+    /** Starts three members with additional {@code flags}, and waits until all serve. */
     public static ProcessCluster start(ServerProduct product, Path directory, List<String> flags)
             throws IOException {
         return start(product, directory, ResourceLimits.NONE, flags);
@@ -159,11 +150,6 @@ public final class ProcessCluster implements AutoCloseable {
         return start(
                 new ProcessCluster(
                         product, members, directory, ResourceLimits.NONE, flags, certificates));
-    }
-
-    /** Starts a cluster of one member of Jangada. */
-    public static ProcessCluster startSingle(Path directory) throws IOException {
-        return start(ServerProduct.JANGADA, directory, 1, null);
     }
 
     private static ProcessCluster start(ProcessCluster cluster) throws IOException {
@@ -250,12 +236,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Sends SIGKILL to a member and waits until it has exited. */
     public void kill(int index) {
-        try {
-            processes.get(index).destroyForcibly().waitFor();
-        } catch (InterruptedException stop) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", stop);
-        }
+        processes.get(index).destroyForcibly().onExit().join();
     }
 
     /** Sends SIGTERM to a member and waits until it has exited. */
@@ -275,10 +256,20 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** Restarts a stopped member on the same data directory and ports. */
-    public void restart(int index) throws IOException {
+    private void restart(int index) throws IOException {
         control.get(index).shutdownNow();
         processes.set(index, launch(index));
         control.set(index, connect(index));
+    }
+
+    /** Restarts stopped members together, and returns the seconds until all serve. */
+    public double restartAndAwait(int... members) throws IOException {
+        long startNanos = System.nanoTime();
+        for (int member : members) {
+            restart(member);
+        }
+        IntStream.of(members).forEach(this::awaitServing);
+        return (System.nanoTime() - startNanos) / 1e9;
     }
 
     /**
@@ -318,10 +309,10 @@ public final class ProcessCluster implements AutoCloseable {
     /** Waits until every member has a snapshot or a checkpoint and is not writing one. */
     public void awaitSnapshots() {
         for (Path data : dataDirectories) {
-            Polling.until(
+            Polling.untilTrue(
                     product.label + " wrote no snapshot",
                     LONG_TIMEOUT_SECONDS,
-                    () -> hasSnapshot(data) ? Optional.of(true) : Optional.empty());
+                    () -> hasSnapshot(data));
         }
     }
 
@@ -346,8 +337,7 @@ public final class ProcessCluster implements AutoCloseable {
         flags = newFlags;
         for (int i = 0; i < processes.size(); i++) {
             kill(i);
-            restart(i);
-            awaitServing(i);
+            restartAndAwait(i);
         }
     }
 
@@ -447,17 +437,8 @@ public final class ProcessCluster implements AutoCloseable {
                                     + "); see its logs",
                             notYet);
                 }
-                pause();
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
             }
-        }
-    }
-
-    private static void pause() {
-        try {
-            TimeUnit.MILLISECONDS.sleep(200);
-        } catch (InterruptedException stop) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", stop);
         }
     }
 
@@ -523,11 +504,8 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Returns the total user and system CPU time of the processes so far, in microseconds. */
     public long cpuMicros() {
-        long nanos = 0;
-        for (Process process : processes) {
-            nanos += ProcessCounters.cpuNanos(process.pid());
-        }
-        return nanos / 1000;
+        return processes.stream().mapToLong(one -> ProcessCounters.cpuNanos(one.pid())).sum()
+                / 1000;
     }
 
     /**
@@ -568,15 +546,6 @@ public final class ProcessCluster implements AutoCloseable {
     public void close() {
         control.forEach(ManagedChannel::shutdownNow);
         processes.forEach(Process::destroy);
-        for (Process process : processes) {
-            try {
-                if (!process.waitFor(10, TimeUnit.SECONDS)) {
-                    process.destroyForcibly();
-                }
-            } catch (InterruptedException stop) {
-                process.destroyForcibly();
-                Thread.currentThread().interrupt();
-            }
-        }
+        processes.forEach(process -> ExternalCommands.awaitExitOrKill(process, 10));
     }
 }

@@ -1,5 +1,7 @@
 package io.jangada.bench.cluster;
 
+import io.jangada.bench.report.Paired;
+
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
@@ -23,6 +25,15 @@ public final class RunDirectory {
     /** Creates a new directory under {@code --dir}. */
     public Path create() throws IOException {
         return createUnder(directory != null ? directory : Path.of(".jangada", "bench"));
+    }
+
+    /** Runs {@code benchmark} in a new directory, which stays only if it fails, for its logs. */
+    public <T> T use(Paired.Measurement<Path, T> benchmark)
+            throws IOException, InterruptedException {
+        Path run = create();
+        T result = benchmark.take(run);
+        delete(run);
+        return result;
     }
 
     /** Throws, with {@code advice} in the message, unless the disk has {@code bytes} free. */

@@ -5,7 +5,6 @@ import io.jangada.bench.cluster.Polling;
 import io.jangada.node.Config;
 import io.jangada.node.Node;
 import io.jangada.node.Outcome;
-import io.jangada.node.StateMachine;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
@@ -50,28 +49,18 @@ final class JangadaLibraryCluster implements LibraryCluster {
     private final List<BenchMember> members = new ArrayList<>();
     private volatile Node<Boolean> leader;
 
-    private JangadaLibraryCluster(Path directory) throws IOException {
+    JangadaLibraryCluster(Path directory) throws IOException {
         SortedMap<ServerId, List<Address>> addresses = new TreeMap<>();
         List<Integer> ports = LoopbackPorts.free(MEMBERS);
         for (ServerId id : VOTERS.voters()) {
             int port = ports.get((int) id.value() - 1);
-            addresses.put(
-                    id,
-                    List.of(
-                            Address.plain(
-                                    new InetSocketAddress(
-                                            InetAddress.ofLiteral("127.0.0.1"), port))));
+            var socket = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
+            addresses.put(id, List.of(Address.plain(socket)));
         }
         for (ServerId id : VOTERS.voters()) {
             members.add(member(directory.resolve("jangada" + id), id, addresses));
         }
         leader = members.getFirst().node();
-    }
-
-    static LibraryCluster start(Path directory) throws IOException {
-        JangadaLibraryCluster cluster = new JangadaLibraryCluster(directory);
-        cluster.locateLeader();
-        return cluster;
     }
 
     private static BenchMember member(
@@ -108,20 +97,15 @@ final class JangadaLibraryCluster implements LibraryCluster {
         return Node.start(
                 Config.of(id, VOTERS, Settings.of(100, 1000)),
                 storage,
-                new ChecksumStateMachine(sum),
+                (_, command) -> {
+                    sum.add(command.buffer());
+                    return true;
+                },
                 new GrpcTransport(transport, new InMemoryIncarnations()),
                 System::nanoTime,
                 (reason, cause) -> {
                     throw new IllegalStateException("member " + id + " stopped: " + reason, cause);
                 });
-    }
-
-    private record ChecksumStateMachine(CommandChecksum sum) implements StateMachine<Boolean> {
-        @Override
-        public Boolean apply(long index, Bytes command) {
-            sum.add(command.buffer());
-            return true;
-        }
     }
 
     /** No member loses its directory during a run, so incarnations can be kept in memory. */

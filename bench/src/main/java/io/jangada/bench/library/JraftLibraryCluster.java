@@ -37,7 +37,7 @@ final class JraftLibraryCluster implements LibraryCluster {
     private final List<JraftMember> members = new ArrayList<>();
     private volatile Node leader;
 
-    private JraftLibraryCluster(Path directory) throws IOException {
+    JraftLibraryCluster(Path directory) throws IOException {
         List<PeerId> peers = new ArrayList<>();
         for (int port : LoopbackPorts.free(MEMBERS)) {
             peers.add(new PeerId("127.0.0.1", port));
@@ -46,12 +46,6 @@ final class JraftLibraryCluster implements LibraryCluster {
             members.add(member(directory.resolve("jraft" + (i + 1)), peers.get(i), peers));
         }
         leader = members.getFirst().node();
-    }
-
-    static LibraryCluster start(Path directory) throws IOException {
-        JraftLibraryCluster cluster = new JraftLibraryCluster(directory);
-        cluster.locateLeader();
-        return cluster;
     }
 
     private static JraftMember member(Path directory, PeerId self, List<PeerId> peers)

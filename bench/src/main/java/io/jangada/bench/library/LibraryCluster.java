@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
@@ -17,24 +18,20 @@ interface LibraryCluster extends AutoCloseable {
 
     /** The libraries that are compared. */
     enum LibraryProduct {
-        JANGADA("jangada"),
-        JRAFT("jraft");
+        JANGADA,
+        JRAFT;
 
-        final String label;
-
-        LibraryProduct(String label) {
-            this.label = label;
-        }
+        final String label = name().toLowerCase(Locale.ROOT);
     }
 
     /** The number of commands that a member applied, and the sum of their first eight bytes. */
     record AppliedTotals(long count, long sum) {}
 
-    /** Starts three members under {@code directory} and waits for a leader. */
+    /** Starts three members under {@code directory}. */
     static LibraryCluster start(LibraryProduct product, Path directory) throws IOException {
         return switch (product) {
-            case JANGADA -> JangadaLibraryCluster.start(directory);
-            case JRAFT -> JraftLibraryCluster.start(directory);
+            case JANGADA -> new JangadaLibraryCluster(directory);
+            case JRAFT -> new JraftLibraryCluster(directory);
         };
     }
 

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -75,9 +74,9 @@ final class LibraryLoad {
                 new LibraryCluster.AppliedTotals(acknowledged.get(), acknowledgedSum.get());
         for (int i = 0; i < LibraryCluster.MEMBERS; i++) {
             int member = i;
-            Polling.until(
+            Polling.untilTrue(
                     "member %d did not apply %s".formatted(member + 1, expected),
-                    () -> Optional.of(cluster.applied(member)).filter(expected::equals));
+                    () -> cluster.applied(member).equals(expected));
         }
         return expected.count();
     }

@@ -1,5 +1,8 @@
 package io.jangada.bench.library;
 
+import com.google.gson.Gson;
+
+import io.jangada.bench.cluster.ExternalCommands;
 import io.jangada.bench.library.LibraryCluster.LibraryProduct;
 import io.jangada.bench.report.LoadMeasurement;
 
@@ -15,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs one library's {@link LibraryCluster} in a JVM of its own, so that its CPU time can be
@@ -25,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 final class LibraryProcess implements Closeable {
     private static final long EXIT_TIMEOUT_SECONDS = 15;
     private static final String READY = "ready";
+    private static final Gson JSON = new Gson();
 
     private final LibraryProduct product;
     private final Path log;
@@ -75,13 +78,7 @@ final class LibraryProcess implements Closeable {
 
     LoadMeasurement run(int inFlight, double seconds) throws IOException {
         commands.println("run " + inFlight + " " + seconds);
-        String[] figures = readResponse().split(" ", -1);
-        return new LoadMeasurement(
-                Long.parseLong(figures[0]),
-                Double.parseDouble(figures[1]),
-                Long.parseLong(figures[2]),
-                Long.parseLong(figures[3]),
-                Long.parseLong(figures[4]));
+        return JSON.fromJson(readResponse(), LoadMeasurement.class);
     }
 
     /**
@@ -107,14 +104,7 @@ final class LibraryProcess implements Closeable {
     @Override
     public void close() {
         commands.close();
-        try {
-            if (!process.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
-        } catch (InterruptedException stop) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
-        }
+        ExternalCommands.awaitExitOrKill(process, EXIT_TIMEOUT_SECONDS);
     }
 
     /**
@@ -126,6 +116,7 @@ final class LibraryProcess implements Closeable {
         System.setOut(System.err);
         try (LibraryCluster cluster =
                 LibraryCluster.start(LibraryProduct.valueOf(arguments[0]), Path.of(arguments[1]))) {
+            cluster.locateLeader();
             serveCommands(new LibraryLoad(cluster), responses);
         } catch (IOException | InterruptedException | RuntimeException failed) {
             System.err.println(failed.getMessage());
@@ -146,16 +137,7 @@ final class LibraryProcess implements Closeable {
             } else {
                 LoadMeasurement measured =
                         load.run(Integer.parseInt(words[1]), Double.parseDouble(words[2]));
-                responses.println(
-                        measured.operations()
-                                + " "
-                                + measured.seconds()
-                                + " "
-                                + measured.cpuMicros()
-                                + " "
-                                + measured.p50Micros()
-                                + " "
-                                + measured.p99Micros());
+                responses.println(JSON.toJson(measured));
             }
         }
     }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
-import io.jangada.api.etcdserverpb.CompactionRequest;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.LeaseGrantRequest;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
@@ -14,15 +13,13 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
-import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.bench.cluster.ProcessCluster;
 import io.jangada.bench.report.LoadMeasurement;
 
 import org.HdrHistogram.ConcurrentHistogram;
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -88,14 +85,8 @@ public final class ClosedLoopLoad {
         this.keys = new ByteString[keyCount];
         this.acknowledged = new AtomicLongArray(keyCount);
         Random random = new Random(7);
-        for (int i = 0; i < keyCount; i++) {
-            keys[i] = ByteString.copyFromUtf8("key-%020d".formatted(i));
-        }
-        for (int i = 0; i < values.length; i++) {
-            byte[] value = new byte[valueBytes];
-            random.nextBytes(value);
-            values[i] = ByteString.copyFrom(value);
-        }
+        Arrays.setAll(keys, i -> ByteString.copyFromUtf8("key-%020d".formatted(i)));
+        Arrays.setAll(values, _ -> KvRequests.randomValue(random, valueBytes));
     }
 
     public ProcessCluster cluster() {
@@ -104,21 +95,10 @@ public final class ClosedLoopLoad {
 
     /** Writes every key once, so that both products hold the same data however fast they are. */
     public void fill() {
-        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(cluster.control());
         for (int first = 0; first < keys.length; first += PUTS_PER_TRANSACTION) {
             int end = Math.min(keys.length, first + PUTS_PER_TRANSACTION);
-            TxnRequest.Builder puts = TxnRequest.newBuilder();
-            for (int i = first; i < end; i++) {
-                puts.addSuccessBuilder()
-                        .getRequestPutBuilder()
-                        .setKey(keys[i])
-                        .setValue(values[i % values.length]);
-            }
-            long revision =
-                    kv.withDeadlineAfter(60, TimeUnit.SECONDS)
-                            .txn(puts.build())
-                            .getHeader()
-                            .getRevision();
+            var puts = KvRequests.puts(first, end, i -> keys[i], i -> values[i % values.length]);
+            long revision = KvRequests.stub(cluster.control()).txn(puts).getHeader().getRevision();
             for (int i = first; i < end; i++) {
                 acknowledged.set(i, revision);
             }
@@ -189,13 +169,10 @@ public final class ClosedLoopLoad {
     private List<ManagedChannel> connect(int clients, boolean leaderOnly) {
         int count = connectionCount(clients, leaderOnly ? 1 : cluster.size());
         int leader = cluster.leader();
-        List<ManagedChannel> channels = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            channels.add(
-                    cluster.connectForLoad(
-                            leaderOnly ? leader : (leader + 1 + i) % cluster.size()));
-        }
-        return channels;
+        return IntStream.range(0, count)
+                .map(i -> leaderOnly ? leader : (leader + 1 + i) % cluster.size())
+                .mapToObj(cluster::connectForLoad)
+                .toList();
     }
 
     /** What the clients of one measurement share. */
@@ -336,17 +313,9 @@ public final class ClosedLoopLoad {
      * Compacts overwritten revisions, so that growing history distorts neither product's results.
      */
     public void compact() {
-        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(cluster.control());
-        long revision =
-                kv.range(RangeRequest.newBuilder().setKey(keys[0]).build())
-                        .getHeader()
-                        .getRevision();
-        kv.withDeadlineAfter(60, TimeUnit.SECONDS)
-                .compact(
-                        CompactionRequest.newBuilder()
-                                .setRevision(revision)
-                                .setPhysical(true)
-                                .build());
+        RangeRequest read = RangeRequest.newBuilder().setKey(keys[0]).build();
+        long revision = KvRequests.stub(cluster.control()).range(read).getHeader().getRevision();
+        KvRequests.stub(cluster.control()).compact(KvRequests.physicalCompaction(revision));
     }
 
     /**
@@ -354,40 +323,20 @@ public final class ClosedLoopLoad {
      * revision.
      */
     public long verify() {
-        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(cluster.control());
         long found = 0;
         for (int first = 0; first < keys.length; first += PAGE) {
             int end = Math.min(keys.length, first + PAGE);
-            RangeResponse page =
-                    kv.range(
-                            RangeRequest.newBuilder()
-                                    .setKey(keys[first])
-                                    .setKeysOnly(true)
-                                    .setRangeEnd(
-                                            keys[end - 1].concat(ByteString.copyFrom(new byte[1])))
-                                    .build());
-            Map<ByteString, Long> seen = new HashMap<>();
-            page.getKvsList().forEach(pair -> seen.put(pair.getKey(), pair.getModRevision()));
+            Map<ByteString, Long> seen = KvRequests.revisions(cluster, keys[first], keys[end - 1]);
             for (int i = first; i < end; i++) {
                 long revision = acknowledged.get(i);
                 if (revision != 0) {
-                    check(keys[i], revision, seen.get(keys[i]));
+                    if (seen.getOrDefault(keys[i], 0L) != revision) {
+                        throw KvRequests.lostWrite(cluster, keys[i], revision, seen.get(keys[i]));
+                    }
                     found++;
                 }
             }
         }
         return found;
-    }
-
-    private void check(ByteString key, long acknowledgedAt, @Nullable Long seenAt) {
-        if (seenAt == null || seenAt != acknowledgedAt) {
-            throw new IllegalStateException(
-                    "%s acknowledged %s at revision %d, but reading it returns revision %s"
-                            .formatted(
-                                    cluster.product.label,
-                                    key.toStringUtf8(),
-                                    acknowledgedAt,
-                                    seenAt));
-        }
     }
 }

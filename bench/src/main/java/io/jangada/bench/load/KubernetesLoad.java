@@ -16,25 +16,22 @@ import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.api.mvccpb.Event;
 import io.jangada.api.mvccpb.KeyValue;
-import io.jangada.bench.cluster.Polling;
 import io.jangada.bench.cluster.ProcessCluster;
 import io.jangada.bench.report.LoadMeasurement;
 
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
-import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /**
  * Loads a cluster as Kubernetes API servers do, one for each member. Closed loops update objects of
@@ -68,30 +65,17 @@ public final class KubernetesLoad {
     public KubernetesLoad(ProcessCluster cluster) {
         this.cluster = cluster;
         Random random = new Random(7);
-        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(cluster.control());
+        for (int i = 0; i < OBJECTS; i++) {
+            ByteString name = ByteString.copyFromUtf8("default/object-%05d".formatted(i));
+            keys[i] = prefix(i / OBJECTS_PER_RESOURCE).concat(name);
+            int valueBytes = random.nextInt(VALUE_BYTES_MIN, VALUE_BYTES_MAX + 1);
+            bodies[i] = KvRequests.randomValue(random, valueBytes - Long.BYTES);
+        }
         for (int first = 0; first < OBJECTS; first += OBJECTS_PER_FILL) {
-            TxnRequest.Builder puts = TxnRequest.newBuilder();
-            for (int i = first; i < first + OBJECTS_PER_FILL; i++) {
-                keys[i] =
-                        prefix(i / OBJECTS_PER_RESOURCE)
-                                .concat(
-                                        ByteString.copyFromUtf8(
-                                                "default/object-%05d".formatted(i)));
-                byte[] body =
-                        new byte[random.nextInt(VALUE_BYTES_MIN, VALUE_BYTES_MAX + 1) - Long.BYTES];
-                random.nextBytes(body);
-                bodies[i] = ByteString.copyFrom(body);
-                puts.addSuccessBuilder()
-                        .getRequestPutBuilder()
-                        .setKey(keys[i])
-                        .setValue(value(i, System.nanoTime()));
-            }
-            long revision =
-                    kv.withDeadlineAfter(60, TimeUnit.SECONDS)
-                            .txn(puts.build())
-                            .getHeader()
-                            .getRevision();
-            for (int i = first; i < first + OBJECTS_PER_FILL; i++) {
+            int end = first + OBJECTS_PER_FILL;
+            var puts = KvRequests.puts(first, end, i -> keys[i], i -> value(i, System.nanoTime()));
+            long revision = KvRequests.stub(cluster.control()).txn(puts).getHeader().getRevision();
+            for (int i = first; i < end; i++) {
                 revisions.set(i, revision);
             }
         }
@@ -127,13 +111,16 @@ public final class KubernetesLoad {
     /**
      * The state of one measurement. The calling thread lists; the event loop updates and watches.
      */
-    private final class Run {
+    private final class Run extends LoadRun {
         private final Histogram updates = new ConcurrentHistogram(3);
         private final Histogram lists = new Histogram(3);
         private final Histogram events = new ConcurrentHistogram(3);
         private final AtomicInteger watchesCreated = new AtomicInteger();
         private final AtomicInteger updatersRunning = new AtomicInteger(UPDATERS);
-        private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
+
+        Run() {
+            super(cluster.product.label, 60);
+        }
 
         KubernetesMeasurement measure(List<ManagedChannel> channels, double seconds) {
             channels.forEach(this::watch);
@@ -166,21 +153,12 @@ public final class KubernetesLoad {
                     LoadMeasurement.of(events, elapsed, cpuMicros));
         }
 
-        private void await(String failureMessage, BooleanSupplier done) {
-            Polling.untilDone(cluster.product.label, failureMessage, 60, failure, done);
-        }
-
         private void watch(ManagedChannel channel) {
             StreamObserver<WatchRequest> stream = WatchGrpc.newStub(channel).watch(new Watcher());
             for (int resource = 0; resource < RESOURCES; resource++) {
-                stream.onNext(
-                        WatchRequest.newBuilder()
-                                .setCreateRequest(
-                                        WatchCreateRequest.newBuilder()
-                                                .setKey(prefix(resource))
-                                                .setRangeEnd(prefixEnd(resource))
-                                                .setPrevKv(true))
-                                .build());
+                var create = WatchCreateRequest.newBuilder().setPrevKv(true);
+                create.setKey(prefix(resource)).setRangeEnd(prefixEnd(resource));
+                stream.onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
             }
         }
 
@@ -188,12 +166,9 @@ public final class KubernetesLoad {
         private void list(ManagedChannel channel, int resource) {
             int first = resource * OBJECTS_PER_RESOURCE;
             long[] acknowledged = new long[OBJECTS_PER_RESOURCE];
-            for (int i = 0; i < acknowledged.length; i++) {
-                acknowledged[i] = revisions.get(first + i);
-            }
+            Arrays.setAll(acknowledged, i -> revisions.get(first + i));
             long start = System.nanoTime();
-            KVGrpc.KVBlockingStub kv =
-                    KVGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
+            KVGrpc.KVBlockingStub kv = KvRequests.stub(channel);
             RangeRequest.Builder request =
                     RangeRequest.newBuilder()
                             .setKey(prefix(resource))
@@ -203,40 +178,27 @@ public final class KubernetesLoad {
             request.setRevision(page.getHeader().getRevision());
             List<KeyValue> objects = new ArrayList<>(page.getKvsList());
             while (page.getMore()) {
-                page =
-                        kv.range(
-                                request.setKey(
-                                                objects.getLast()
-                                                        .getKey()
-                                                        .concat(ByteString.copyFrom(new byte[1])))
-                                        .build());
+                request.setKey(KvRequests.after(objects.getLast().getKey()));
+                page = kv.range(request.build());
                 objects.addAll(page.getKvsList());
             }
             lists.recordValue(System.nanoTime() - start);
             if (objects.size() != OBJECTS_PER_RESOURCE) {
-                failure.compareAndSet(
-                        null,
-                        "a list has "
-                                + objects.size()
-                                + " of "
-                                + OBJECTS_PER_RESOURCE
-                                + " objects");
+                fail("a list has %d of %d objects".formatted(objects.size(), OBJECTS_PER_RESOURCE));
                 return;
             }
             for (int i = 0; i < acknowledged.length; i++) {
                 if (objects.get(i).getModRevision() < acknowledged[i]) {
-                    failure.compareAndSet(
-                            null, "a list has a stale " + keys[first + i].toStringUtf8());
+                    fail("a list has a stale " + keys[first + i].toStringUtf8());
                 }
             }
         }
 
-        private final class Watcher implements StreamObserver<WatchResponse> {
+        private final class Watcher extends FailureObserver<WatchResponse> {
             @Override
             public void onNext(WatchResponse response) {
                 if (response.getCanceled()) {
-                    failure.compareAndSet(
-                            null, "a watch was cancelled: " + response.getCancelReason());
+                    fail("a watch was cancelled: " + response.getCancelReason());
                 } else if (response.getCreated()) {
                     watchesCreated.incrementAndGet();
                 }
@@ -246,18 +208,10 @@ public final class KubernetesLoad {
                             now - event.getKv().getValue().asReadOnlyByteBuffer().getLong());
                 }
             }
-
-            @Override
-            public void onError(Throwable failed) {
-                failure.compareAndSet(null, failed.toString());
-            }
-
-            @Override
-            public void onCompleted() {}
         }
 
         /** Updates every {@value #UPDATERS}th object, so that no two updaters conflict. */
-        private final class Updater implements StreamObserver<TxnResponse> {
+        private final class Updater extends FailureObserver<TxnResponse> {
             private final KVGrpc.KVStub kv;
             private final int number;
             private final long end;
@@ -272,7 +226,7 @@ public final class KubernetesLoad {
 
             void next() {
                 sentNanos = System.nanoTime();
-                if (sentNanos >= end || failure.get() != null) {
+                if (sentNanos >= end || hasFailed()) {
                     updatersRunning.decrementAndGet();
                     return;
                 }
@@ -294,17 +248,9 @@ public final class KubernetesLoad {
             @Override
             public void onNext(TxnResponse response) {
                 if (!response.getSucceeded()) {
-                    failure.compareAndSet(
-                            null,
-                            keys[object].toStringUtf8()
-                                    + " does not have its acknowledged revision");
+                    fail(keys[object].toStringUtf8() + " does not have its acknowledged revision");
                 }
                 revisions.set(object, response.getHeader().getRevision());
-            }
-
-            @Override
-            public void onError(Throwable failed) {
-                failure.compareAndSet(null, failed.toString());
             }
 
             @Override

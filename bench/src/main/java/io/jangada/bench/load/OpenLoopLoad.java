@@ -6,7 +6,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.jangada.api.etcdserverpb.CompactionRequest;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
@@ -59,7 +58,7 @@ public final class OpenLoopLoad implements AutoCloseable {
      * @param unsent requests skipped because too many were in flight
      * @param done requests that succeeded before the run ended
      * @param rejected requests rejected with "too many requests"
-     * @param recordFailure other failures, by status
+     * @param failures other failures, by status
      * @param terms the Raft terms seen in responses
      */
     public record RunCounts(
@@ -68,7 +67,7 @@ public final class OpenLoopLoad implements AutoCloseable {
             long unsent,
             long done,
             long rejected,
-            TreeMap<String, Long> recordFailure,
+            TreeMap<String, Long> failures,
             Set<Long> terms,
             long p50Micros,
             long p99Micros) {
@@ -82,9 +81,8 @@ public final class OpenLoopLoad implements AutoCloseable {
 
         /** Adds up two runs. Each percentile is the higher of the two. */
         public RunCounts plus(RunCounts other) {
-            TreeMap<String, Long> failures = new TreeMap<>(recordFailure);
-            other.recordFailure.forEach(
-                    (status, count) -> failures.merge(status, count, Long::sum));
+            TreeMap<String, Long> all = new TreeMap<>(failures);
+            other.failures.forEach((status, count) -> all.merge(status, count, Long::sum));
             Set<Long> allTerms = new HashSet<>(terms);
             allTerms.addAll(other.terms);
             return new RunCounts(
@@ -93,7 +91,7 @@ public final class OpenLoopLoad implements AutoCloseable {
                     unsent + other.unsent,
                     done + other.done,
                     rejected + other.rejected,
-                    failures,
+                    all,
                     allTerms,
                     Math.max(p50Micros, other.p50Micros),
                     Math.max(p99Micros, other.p99Micros));
@@ -120,16 +118,8 @@ public final class OpenLoopLoad implements AutoCloseable {
     }
 
     private static TxnRequest transaction(int number, Random random) {
-        TxnRequest.Builder all = TxnRequest.newBuilder();
-        for (int i = 0; i < PUTS; i++) {
-            byte[] value = new byte[VALUE_BYTES];
-            random.nextBytes(value);
-            all.addSuccessBuilder()
-                    .getRequestPutBuilder()
-                    .setKey(key(number, i))
-                    .setValue(ByteString.copyFrom(value));
-        }
-        return all.build();
+        return KvRequests.puts(
+                0, PUTS, i -> key(number, i), _ -> KvRequests.randomValue(random, VALUE_BYTES));
     }
 
     private static ByteString key(int number, int i) {
@@ -255,9 +245,7 @@ public final class OpenLoopLoad implements AutoCloseable {
     /** Compacts overwritten revisions, so that a growing heap does not distort the measurement. */
     public void compact() {
         long revision = read(key(0, 0)).getHeader().getRevision();
-        CompactionRequest compaction =
-                CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build();
-        callWithRetry(kv -> kv.compact(compaction));
+        callWithRetry(kv -> kv.compact(KvRequests.physicalCompaction(revision)));
     }
 
     private RangeResponse read(ByteString key) {

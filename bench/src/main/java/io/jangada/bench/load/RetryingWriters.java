@@ -6,18 +6,13 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
-import io.jangada.api.etcdserverpb.RangeRequest;
-import io.jangada.api.mvccpb.KeyValue;
 import io.jangada.bench.cluster.Polling;
 import io.jangada.bench.cluster.ProcessCluster;
 
 import org.HdrHistogram.ConcurrentHistogram;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -91,13 +86,10 @@ public final class RetryingWriters implements AutoCloseable {
         }
 
         private long put() {
+            var put = PutRequest.newBuilder().setKey(key(revisions.size())).setValue(VALUE);
             return KVGrpc.newBlockingStub(channels.get(member))
                     .withDeadlineAfter(deadlineMillis(), TimeUnit.MILLISECONDS)
-                    .put(
-                            PutRequest.newBuilder()
-                                    .setKey(key(revisions.size()))
-                                    .setValue(VALUE)
-                                    .build())
+                    .put(put.build())
                     .getHeader()
                     .getRevision();
         }
@@ -115,29 +107,14 @@ public final class RetryingWriters implements AutoCloseable {
          * A retried put may be applied twice, so a key may have a higher revision than was
          * acknowledged.
          */
-        private void verify(KVGrpc.KVBlockingStub kv) {
+        private void verify() {
             for (int first = 0; first < revisions.size(); first += PAGE) {
                 int end = Math.min(first + PAGE, revisions.size());
-                Map<ByteString, Long> seen = new HashMap<>();
-                for (KeyValue each :
-                        kv.range(
-                                        RangeRequest.newBuilder()
-                                                .setKey(key(first))
-                                                .setRangeEnd(key(end))
-                                                .build())
-                                .getKvsList()) {
-                    seen.put(each.getKey(), each.getModRevision());
-                }
+                var seen = KvRequests.revisions(cluster, key(first), key(end - 1));
                 for (int i = first; i < end; i++) {
                     long shown = seen.getOrDefault(key(i), 0L);
                     if (shown < revisions.get(i)) {
-                        throw new IllegalStateException(
-                                "%s acknowledged %s at revision %d, but reading it returns revision %d"
-                                        .formatted(
-                                                cluster.product.label,
-                                                key(i).toStringUtf8(),
-                                                revisions.get(i),
-                                                shown));
+                        throw KvRequests.lostWrite(cluster, key(i), revisions.get(i), shown);
                     }
                 }
             }
@@ -170,9 +147,9 @@ public final class RetryingWriters implements AutoCloseable {
     /** Waits for {@code puts} further acknowledgements. */
     public void awaitMore(int puts) {
         long enough = pauses.count() + puts;
-        Polling.until(
+        Polling.untilTrue(
                 cluster.product.label + " acknowledged too few puts",
-                () -> pauses.count() >= enough ? Optional.of(true) : Optional.empty());
+                () -> pauses.count() >= enough);
     }
 
     /** Resets the reconnect backoff of all connections, after a member has returned. */
@@ -184,13 +161,8 @@ public final class RetryingWriters implements AutoCloseable {
 
     /** Reads all keys back and returns the number of acknowledged puts; throws if one is lost. */
     public int verify() {
-        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(cluster.control());
-        int count = 0;
-        for (WriterLoop writer : writers) {
-            writer.verify(kv);
-            count += writer.revisions.size();
-        }
-        return count;
+        writers.forEach(WriterLoop::verify);
+        return writers.stream().mapToInt(writer -> writer.revisions.size()).sum();
     }
 
     @Override

@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.TxnRequest;
@@ -18,7 +17,6 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Fills a store with distinct keys and random values, in sequential transactions of 100 puts, or of
@@ -60,11 +58,10 @@ public final class StoreFiller {
     public void fillKeys(long keys) {
         ManagedChannel channel = cluster.connect(cluster.leader());
         try {
-            KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
             for (long first = 0; first < keys; first += putsPerTxn) {
                 TxnRequest txn = transaction(first, Math.min(keys, first + putsPerTxn));
                 Polling.until(
-                        cluster.product.label + " accepted no write", () -> tryWrite(kv, txn));
+                        cluster.product.label + " accepted no write", () -> tryWrite(channel, txn));
             }
         } finally {
             channel.shutdownNow();
@@ -72,9 +69,9 @@ public final class StoreFiller {
     }
 
     /** A long fill may meet an election. Writing the same values again is harmless. */
-    private static Optional<TxnResponse> tryWrite(KVGrpc.KVBlockingStub kv, TxnRequest txn) {
+    private static Optional<TxnResponse> tryWrite(ManagedChannel channel, TxnRequest txn) {
         try {
-            return Optional.of(kv.withDeadlineAfter(1, TimeUnit.MINUTES).txn(txn));
+            return Optional.of(KvRequests.stub(channel).txn(txn));
         } catch (StatusRuntimeException failed) {
             if (failed.getStatus().getCode() != Status.Code.UNAVAILABLE) {
                 throw failed;
@@ -100,21 +97,13 @@ public final class StoreFiller {
         try {
             for (int i = 0; i < SAMPLE_KEYS; i++) {
                 long number = random.nextLong(keys);
-                RangeResponse found =
-                        KVGrpc.newBlockingStub(channel)
-                                .withDeadlineAfter(1, TimeUnit.MINUTES)
-                                .range(
-                                        RangeRequest.newBuilder()
-                                                .setKey(key(number))
-                                                .setSerializable(true)
-                                                .build());
+                ByteString key = key(number);
+                var read = RangeRequest.newBuilder().setKey(key).setSerializable(true);
+                RangeResponse found = KvRequests.stub(channel).range(read.build());
                 if (found.getKvsCount() != 1 || !found.getKvs(0).getValue().equals(value(number))) {
                     throw new IllegalStateException(
                             "%s%d has a wrong value for %s"
-                                    .formatted(
-                                            cluster.product.label,
-                                            member,
-                                            key(number).toStringUtf8()));
+                                    .formatted(cluster.product.label, member, key.toStringUtf8()));
                 }
             }
         } finally {
@@ -127,19 +116,10 @@ public final class StoreFiller {
     }
 
     private ByteString value(long number) {
-        byte[] value = new byte[valueBytes];
-        new SplittableRandom(number).split().nextBytes(value);
-        return ByteString.copyFrom(value);
+        return KvRequests.randomValue(new SplittableRandom(number).split(), valueBytes);
     }
 
     private TxnRequest transaction(long first, long end) {
-        TxnRequest.Builder txn = TxnRequest.newBuilder();
-        for (long number = first; number < end; number++) {
-            txn.addSuccessBuilder()
-                    .getRequestPutBuilder()
-                    .setKey(key(number))
-                    .setValue(value(number));
-        }
-        return txn.build();
+        return KvRequests.puts(0, (int) (end - first), i -> key(first + i), i -> value(first + i));
     }
 }

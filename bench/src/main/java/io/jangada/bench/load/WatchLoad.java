@@ -14,14 +14,12 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchRequest;
-import io.jangada.bench.cluster.Polling;
 import io.jangada.bench.cluster.ProcessCluster;
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.LoadMeasurement;
 
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
-import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -29,10 +27,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /**
  * Measures watch fan-out: many watchers of one prefix under {@value #PUTS_PER_SECOND} puts per
@@ -40,7 +36,7 @@ import java.util.function.BooleanSupplier;
  * watcher must receive every put once and in order, however long that takes. The measured
  * operations are the events.
  */
-public final class WatchLoad {
+public final class WatchLoad extends LoadRun {
     private static final int PUTS_PER_SECOND = 1000;
     private static final int EVENTS_PER_SECOND = 1_000_000;
 
@@ -62,15 +58,13 @@ public final class WatchLoad {
     private final AtomicInteger rejected = new AtomicInteger();
 
     private final LongAdder heard = new LongAdder();
-    private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
     private final Histogram latencies = histogram();
 
     /** The latency of the puts, because writers may pay for what helps watchers. */
     private final Histogram putLatencies = new ConcurrentHistogram(3);
 
-    private volatile boolean finished;
-
     public WatchLoad(ProcessCluster cluster) {
+        super(cluster.product.label, TIMEOUT_SECONDS);
         this.cluster = cluster;
     }
 
@@ -98,7 +92,6 @@ public final class WatchLoad {
             }
             return run(watching, writing, watchers, seconds);
         } finally {
-            finished = true;
             watching.forEach(ManagedChannel::shutdownNow);
             writing.forEach(ManagedChannel::shutdownNow);
         }
@@ -119,13 +112,8 @@ public final class WatchLoad {
                             channels.get(i).newCall(WatchResponseSummary.METHOD, DIRECT_EXECUTOR),
                             observers.get(i)));
         }
-        WatchRequest all =
-                WatchRequest.newBuilder()
-                        .setCreateRequest(
-                                WatchCreateRequest.newBuilder()
-                                        .setKey(PREFIX)
-                                        .setRangeEnd(PREFIX_END))
-                        .build();
+        var create = WatchCreateRequest.newBuilder().setKey(PREFIX).setRangeEnd(PREFIX_END);
+        WatchRequest all = WatchRequest.newBuilder().setCreateRequest(create).build();
         for (int i = 0; i < watchers; i++) {
             streams.get(i % streams.size()).onNext(all);
         }
@@ -156,10 +144,6 @@ public final class WatchLoad {
                 LoadMeasurement.of(putLatencies, elapsed, cpuMicros));
     }
 
-    private void await(String failureMessage, BooleanSupplier done) {
-        Polling.untilDone(cluster.product.label, failureMessage, TIMEOUT_SECONDS, failure, done);
-    }
-
     /** Sends puts at a fixed rate, regardless of responses. */
     private void put(List<ManagedChannel> channels, int puts, int rate, long start) {
         List<KVGrpc.KVStub> stubs = channels.stream().map(KVGrpc::newStub).toList();
@@ -178,18 +162,6 @@ public final class WatchLoad {
                             .build();
             stubs.get(i % stubs.size()).put(request, new PutObserver());
         }
-    }
-
-    private abstract class FailureObserver<T> implements StreamObserver<T> {
-        @Override
-        public void onError(Throwable error) {
-            if (!finished) {
-                failure.compareAndSet(null, error.toString());
-            }
-        }
-
-        @Override
-        public void onCompleted() {}
     }
 
     private final class PutObserver extends FailureObserver<PutResponse> {
@@ -228,7 +200,7 @@ public final class WatchLoad {
         @Override
         public void onNext(WatchResponseSummary response) {
             if (response.canceled()) {
-                failure.compareAndSet(null, "a watcher was cancelled");
+                fail("a watcher was cancelled");
             } else if (response.created()) {
                 watchesCreated.incrementAndGet();
             }
@@ -248,9 +220,7 @@ public final class WatchLoad {
             long before = last[watcher];
             last[watcher] = response.last().revision();
             if (before >= first.revision()) {
-                failure.compareAndSet(
-                        null,
-                        "a watcher received revision " + first.revision() + " after " + before);
+                fail("a watcher received revision " + first.revision() + " after " + before);
             }
             heard.add(response.events());
         }

@@ -12,10 +12,8 @@ public record Paired<T>(List<T> ours, List<T> theirs) {
     public Paired {
         if (ours.isEmpty() || ours.size() != theirs.size()) {
             throw new IllegalArgumentException(
-                    "both products need the same, positive number of measurements, got "
-                            + ours.size()
-                            + " and "
-                            + theirs.size());
+                    "both products need the same, positive number of measurements, got %s and %s"
+                            .formatted(ours.size(), theirs.size()));
         }
         ours = List.copyOf(ours);
         theirs = List.copyOf(theirs);

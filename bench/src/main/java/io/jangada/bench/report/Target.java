@@ -2,6 +2,7 @@ package io.jangada.bench.report;
 
 import java.math.BigDecimal;
 import java.math.MathContext;
+import java.util.Locale;
 
 /**
  * The limit that a {@link Figure} should keep.
@@ -11,16 +12,10 @@ import java.math.MathContext;
 public record Target(Bound bound, double limit, boolean isRatio) {
     /** The side of the limit on which the target is met. */
     public enum Bound {
-        AT_LEAST("at least"),
-        ABOVE("above"),
-        AT_MOST("at most"),
-        BELOW("below");
-
-        final String label;
-
-        Bound(String label) {
-            this.label = label;
-        }
+        AT_LEAST,
+        ABOVE,
+        AT_MOST,
+        BELOW;
 
         public Target ratio(double limit) {
             return new Target(this, limit, true);
@@ -45,13 +40,9 @@ public record Target(Bound bound, double limit, boolean isRatio) {
      * Returns a text such as "ratio at most 0.75", or "at most 1 s" for a value in {@code unit}.
      */
     public String describe(String unit) {
-        String text =
-                bound.label
-                        + " "
-                        + BigDecimal.valueOf(limit)
-                                .round(new MathContext(3))
-                                .stripTrailingZeros()
-                                .toPlainString();
+        String side = bound.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        BigDecimal rounded = BigDecimal.valueOf(limit).round(new MathContext(3));
+        String text = side + " " + rounded.stripTrailingZeros().toPlainString();
         return isRatio ? "ratio " + text : text + " " + unit;
     }
 }

@@ -1,9 +1,9 @@
 package io.jangada.bench.scenario;
 
-import io.grpc.ManagedChannel;
 import io.jangada.api.etcdserverpb.HashKVRequest;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
 import io.jangada.bench.cluster.ProcessCounters;
 import io.jangada.bench.load.StoreFiller;
 import io.jangada.bench.report.BenchOutput;
@@ -50,7 +50,7 @@ public final class CapacityBench {
     /** Returns the steps, or throws if the restored store differs from the original. */
     public static List<Step> run(Path directory, long keys, int valueBytes)
             throws IOException, InterruptedException {
-        try (ProcessCluster cluster = ProcessCluster.startSingle(directory)) {
+        try (var cluster = ProcessCluster.start(ServerProduct.JANGADA, directory, 1, null)) {
             var bench = new CapacityBench(cluster, directory);
             var filler = new StoreFiller(cluster, valueBytes);
             filler.fillKeys(keys);
@@ -72,15 +72,13 @@ public final class CapacityBench {
     private void restart() throws IOException {
         cluster.kill(0);
         stepStartNanos = System.nanoTime();
-        cluster.restart(0);
-        cluster.awaitServing(0);
+        cluster.restartAndAwait(0);
         endMemberStep("restart after SIGKILL");
     }
 
     private int hash() throws IOException {
-        ManagedChannel channel = cluster.control();
         int hash =
-                MaintenanceGrpc.newBlockingStub(channel)
+                MaintenanceGrpc.newBlockingStub(cluster.control())
                         .withDeadlineAfter(STEP_TIMEOUT_HOURS, TimeUnit.HOURS)
                         .hashKV(HashKVRequest.getDefaultInstance())
                         .getHash();
@@ -101,8 +99,7 @@ public final class CapacityBench {
         Files.delete(backup);
 
         stepStartNanos = System.nanoTime();
-        cluster.restart(0);
-        cluster.awaitServing(0);
+        cluster.restartAndAwait(0);
         endMemberStep("first start");
     }
 

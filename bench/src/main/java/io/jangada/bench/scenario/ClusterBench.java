@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * Compares throughput and latency of three Jangada members and three etcd members. Each workload is
  * measured in the order A B B A, so that drift affects both alike.
  */
-public final class ClusterBench {
+public record ClusterBench(double seconds, double warmUpSeconds, int keyCount) {
     /** One workload, which is one row of the result table. */
     public record BenchWorkload(OperationKind kind, int clients, boolean leaderOnly) {
         /**
@@ -81,28 +81,21 @@ public final class ClusterBench {
         return rows;
     }
 
-    private final double seconds;
-    private final double warmUpSeconds;
-    private final int keyCount;
-
     public ClusterBench(double seconds, double warmUpSeconds) {
         this(seconds, warmUpSeconds, ClosedLoopLoad.KEYS);
     }
 
-    public ClusterBench(double seconds, double warmUpSeconds, int keyCount) {
+    public ClusterBench {
         if (!(seconds > 0)) {
             throw new IllegalArgumentException("--seconds must be positive, was " + seconds);
         }
-        this.seconds = seconds;
-        this.warmUpSeconds = warmUpSeconds;
-        this.keyCount = keyCount;
     }
 
     public List<WorkloadResult> run(Path directory, List<BenchWorkload> rows, ServerProduct peer)
             throws IOException, InterruptedException {
         BenchOutput.progress("starting three members of each product in " + directory);
-        try (ProcessCluster ours = ProcessCluster.start(ServerProduct.JANGADA, directory);
-                ProcessCluster theirs = ProcessCluster.start(peer, directory)) {
+        try (var ours = ProcessCluster.start(ServerProduct.JANGADA, directory, List.of());
+                var theirs = ProcessCluster.start(peer, directory, List.of())) {
             ClosedLoopLoad a = new ClosedLoopLoad(ours, keyCount);
             ClosedLoopLoad b = new ClosedLoopLoad(theirs, keyCount);
             boolean keys = !rows.stream().allMatch(BenchWorkload::needsOwnWarmUp);
@@ -117,12 +110,8 @@ public final class ClusterBench {
             if (keys) {
                 BenchOutput.progress("verifying the acknowledged writes");
                 BenchOutput.progress(
-                        "verified "
-                                + a.verify()
-                                + " keys of jangada and "
-                                + b.verify()
-                                + " of "
-                                + peer.label);
+                        "verified %s keys of jangada and %s of %s"
+                                .formatted(a.verify(), b.verify(), peer.label));
             }
             return results;
         }

@@ -144,8 +144,7 @@ public record FailoverBench(int rounds, int clients, double warmUpSeconds, int e
                 (double) (System.nanoTime() - startNanos) / TimeUnit.MILLISECONDS.toNanos(1);
         writers.awaitMore(WRITES_PER_PHASE);
         double killed = writers.pauses().takeLongestMillis();
-        cluster.restart(leader);
-        cluster.awaitServing(leader);
+        cluster.restartAndAwait(leader);
         writers.reconnect();
         writers.awaitMore(WRITES_PER_PHASE);
         double rejoined = writers.pauses().takeLongestMillis();

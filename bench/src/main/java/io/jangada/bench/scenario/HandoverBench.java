@@ -58,8 +58,7 @@ public record HandoverBench(int times, double warmUpSeconds) {
         ProcessCluster cluster = writers.cluster();
         int leader = cluster.leader();
         double pause = longestPauseMillis(writers, () -> cluster.terminate(leader));
-        cluster.restart(leader);
-        cluster.awaitServing(leader);
+        cluster.restartAndAwait(leader);
         writers.reconnect();
         return pause;
     }

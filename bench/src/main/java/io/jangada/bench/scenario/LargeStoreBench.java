@@ -79,14 +79,7 @@ public record LargeStoreBench(int times) {
         for (int member : members) {
             cluster.kill(member);
         }
-        long startNanos = System.nanoTime();
-        for (int member : members) {
-            cluster.restart(member);
-        }
-        for (int member : members) {
-            cluster.awaitServing(member);
-        }
-        double seconds = (System.nanoTime() - startNanos) / 1e9;
+        double seconds = cluster.restartAndAwait(members);
         BenchOutput.progress("restart of %d: %.2f s".formatted(members.length, seconds));
         return seconds;
     }

@@ -103,7 +103,7 @@ public record OverloadResult(
     }
 
     private String line(String load, RunCounts counts) {
-        long failed = counts.recordFailure().values().stream().mapToLong(each -> each).sum();
+        long failed = counts.failures().values().stream().mapToLong(each -> each).sum();
         return LINE.formatted(
                 product,
                 load,

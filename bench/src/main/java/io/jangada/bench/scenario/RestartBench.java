@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Measures how long a killed follower takes to serve again, with a long log and with a snapshot.
@@ -81,10 +80,7 @@ public record RestartBench(int mebibytes, int times) {
         List<Double> seconds = new ArrayList<>();
         for (int i = 0; i < times; i++) {
             cluster.kill(follower);
-            long startNanos = System.nanoTime();
-            cluster.restart(follower);
-            cluster.awaitServing(follower);
-            double took = (double) (System.nanoTime() - startNanos) / TimeUnit.SECONDS.toNanos(1);
+            double took = cluster.restartAndAwait(follower);
             seconds.add(took);
             BenchOutput.progress("%s, %s: %.2f s".formatted(cluster.product.label, state, took));
         }

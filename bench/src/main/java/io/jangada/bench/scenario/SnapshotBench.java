@@ -1,6 +1,7 @@
 package io.jangada.bench.scenario;
 
 import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
 import io.jangada.bench.load.ClosedLoopLoad;
 import io.jangada.bench.load.ClosedLoopLoad.OperationKind;
 import io.jangada.bench.load.StoreFiller;
@@ -80,9 +81,9 @@ public record SnapshotBench(
 
     public SnapshotBenchResult run(Path directory) throws IOException, InterruptedException {
         BenchOutput.progress("starting three members in " + directory);
-        try (ProcessCluster cluster =
+        try (var cluster =
                         ProcessCluster.start(
-                                ProcessCluster.ServerProduct.JANGADA_IN_MEMORY, directory);
+                                ServerProduct.JANGADA_IN_MEMORY, directory, List.of());
                 SnapshotFileMonitor monitor = new SnapshotFileMonitor(cluster.dataDirectories())) {
             BenchOutput.progress("writing " + mebibytes + " MiB");
             new StoreFiller(cluster).fill((long) mebibytes << 20);

@@ -1,13 +1,11 @@
 package io.jangada.bench.scenario;
 
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /**
  * Polls the members' directories to detect when a snapshot is being written. The next {@value
@@ -55,10 +53,13 @@ final class SnapshotFileMonitor implements AutoCloseable {
         long last = before - TimeUnit.SECONDS.toNanos(AFTER_SECONDS);
         while (!closed) {
             LockSupport.parkNanos(POLL_NANOS);
-            boolean written = hasPartialFile();
+            List<File> files = snapshotFiles();
+            boolean written = files.stream().anyMatch(file -> file.getName().endsWith(".part"));
             long now = System.nanoTime();
             last = written ? now : last;
             boolean active = now - last < TimeUnit.SECONDS.toNanos(AFTER_SECONDS);
+            // The length of a file that was removed or renamed meanwhile is 0.
+            long largest = files.stream().mapToLong(File::length).max().orElse(0);
             SnapshotTotals previous = totals;
             double passed = (now - before) / 1e9;
             totals =
@@ -66,47 +67,19 @@ final class SnapshotFileMonitor implements AutoCloseable {
                             previous.snapshots + (active && !inProgress ? 1 : 0),
                             previous.busySeconds + (inProgress ? passed : 0),
                             previous.quietSeconds + (inProgress ? 0 : passed),
-                            Math.max(previous.largestBytes, largestSnapshotBytes()));
+                            Math.max(previous.largestBytes, largest));
             inProgress = active;
             before = now;
         }
     }
 
-    private boolean hasPartialFile() {
-        for (Path directory : directories) {
-            try (DirectoryStream<Path> parts =
-                    Files.newDirectoryStream(directory, "snapshot-*.part")) {
-                if (parts.iterator().hasNext()) {
-                    return true;
-                }
-            } catch (IOException notYet) {
-                // The member has not created its directory yet.
-            }
-        }
-        return false;
-    }
-
-    private long largestSnapshotBytes() {
-        long largest = 0;
-        for (Path directory : directories) {
-            try (DirectoryStream<Path> snapshots =
-                    Files.newDirectoryStream(directory, "snapshot-*")) {
-                for (Path snapshot : snapshots) {
-                    largest = Math.max(largest, size(snapshot));
-                }
-            } catch (IOException notYet) {
-                // The member has not created its directory yet.
-            }
-        }
-        return largest;
-    }
-
-    private static long size(Path file) throws IOException {
-        try {
-            return Files.size(file);
-        } catch (NoSuchFileException _) {
-            return 0; // removed or renamed meanwhile
-        }
+    /** Skips a directory that its member has not created yet. */
+    private List<File> snapshotFiles() {
+        return directories.stream()
+                .flatMap(directory -> Stream.ofNullable(directory.toFile().listFiles()))
+                .flatMap(Stream::of)
+                .filter(file -> file.getName().startsWith("snapshot-"))
+                .toList();
     }
 
     @Override

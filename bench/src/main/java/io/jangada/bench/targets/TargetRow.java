@@ -3,32 +3,28 @@ package io.jangada.bench.targets;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** The rows that {@code bench targets} can run, in the order of the table. */
 public enum TargetRow {
-    START("start"),
-    PUT_1("put-1"),
-    GET_1("get-1"),
-    PUT_100("put-100"),
-    PUT_1000("put-1000"),
-    GET_100("get-100"),
-    GET_1000("get-1000"),
-    WATCH("watch"),
-    FAILOVER("failover"),
-    IDLE("idle"),
-    CLI("cli"),
-    LIBRARY("library"),
-    KUBERNETES("kubernetes"),
-    FIVE_MEMBERS("five-members"),
-    LARGE_VALUES("large-values");
+    START,
+    PUT_1,
+    GET_1,
+    PUT_100,
+    PUT_1000,
+    GET_100,
+    GET_1000,
+    WATCH,
+    FAILOVER,
+    IDLE,
+    CLI,
+    LIBRARY,
+    KUBERNETES,
+    FIVE_MEMBERS,
+    LARGE_VALUES;
 
-    final String label;
-
-    TargetRow(String label) {
-        this.label = label;
-    }
+    final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
     /** Returns the rows with these labels, or all rows if there are no labels. */
     public static Set<TargetRow> select(List<String> labels) {
@@ -43,12 +39,9 @@ public enum TargetRow {
                 return row;
             }
         }
+        List<String> labels = Arrays.stream(values()).map(row -> row.label).toList();
         throw new IllegalArgumentException(
                 "there is no row \"%s\"; the rows are %s"
-                        .formatted(
-                                label,
-                                Arrays.stream(values())
-                                        .map(row -> row.label)
-                                        .collect(Collectors.joining(", "))));
+                        .formatted(label, String.join(", ", labels)));
     }
 }

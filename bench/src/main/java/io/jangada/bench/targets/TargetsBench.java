@@ -20,8 +20,6 @@ import io.jangada.bench.report.LoadMeasurement;
 import io.jangada.bench.report.Paired;
 import io.jangada.bench.scenario.FailoverBench;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,25 +85,12 @@ public final class TargetsBench {
      */
     public List<String> run() throws InterruptedException {
         if (!Collections.disjoint(rows, SHARED_ROWS)) {
-            attempt("shared", () -> withClusters("shared", 3, null, this::runSharedRows));
+            attempt("shared", () -> withClusters("shared", 3, false, this::runSharedRows));
         }
         attempt("library", () -> row(TargetRow.LIBRARY, this::library));
-        if (rows.contains(TargetRow.KUBERNETES)) {
-            attempt(
-                    "kubernetes",
-                    () ->
-                            withClusters(
-                                    "kubernetes",
-                                    3,
-                                    BenchCertificates.create(directory.resolve("certificates")),
-                                    this::kubernetes));
-        }
-        if (rows.contains(TargetRow.FIVE_MEMBERS)) {
-            attempt("five-members", () -> withClusters("five-members", 5, null, this::fiveMembers));
-        }
-        if (rows.contains(TargetRow.LARGE_VALUES)) {
-            attempt("large-values", () -> withClusters("large-values", 3, null, this::largeValues));
-        }
+        withOwnClusters(TargetRow.KUBERNETES, 3, true, this::kubernetes);
+        withOwnClusters(TargetRow.FIVE_MEMBERS, 5, false, this::fiveMembers);
+        withOwnClusters(TargetRow.LARGE_VALUES, 3, false, this::largeValues);
         progress("finished");
         return failures;
     }
@@ -124,17 +109,20 @@ public final class TargetsBench {
         }
     }
 
-    private void withClusters(
-            String name,
-            int members,
-            @Nullable BenchCertificates certificates,
-            ClusterPairBody body)
+    private void withOwnClusters(TargetRow row, int members, boolean tls, ClusterPairBody body)
+            throws InterruptedException {
+        if (rows.contains(row)) {
+            attempt(row.label, () -> withClusters(row.label, members, tls, body));
+        }
+    }
+
+    private void withClusters(String name, int members, boolean tls, ClusterPairBody body)
             throws IOException, InterruptedException {
+        var certificates = tls ? BenchCertificates.create(directory.resolve("certificates")) : null;
         Path data = Files.createDirectory(directory.resolve(name));
         progress("starting " + members + " members of each product in " + data);
-        try (ProcessCluster ours =
-                        ProcessCluster.start(ServerProduct.JANGADA, data, members, certificates);
-                ProcessCluster theirs =
+        try (var ours = ProcessCluster.start(ServerProduct.JANGADA, data, members, certificates);
+                var theirs =
                         ProcessCluster.start(ServerProduct.ETCD, data, members, certificates)) {
             if (!ours.hasAotCache()) {
                 lacksAotCache = true;
@@ -181,11 +169,7 @@ public final class TargetsBench {
         row(TargetRow.PUT_1000, () -> manyClients(a, b, PUT, 1000));
         row(TargetRow.GET_100, () -> manyClients(a, b, GET, 100));
         row(TargetRow.GET_1000, () -> manyClients(a, b, GET, 1000));
-        row(
-                TargetRow.WATCH,
-                () ->
-                        TargetFigures.watch(
-                                Paired.measure(lengths.pairs, ours, theirs, this::watch)));
+        row(TargetRow.WATCH, () -> TargetFigures.watch(pairs(ours, theirs, this::watch)));
         row(TargetRow.START, () -> start(a, b));
         verify(a, b);
         var failover =
@@ -273,15 +257,16 @@ public final class TargetsBench {
                 : seconds;
     }
 
+    private <S, T> Paired<T> pairs(S ours, S theirs, Paired.Measurement<S, T> measurement)
+            throws IOException, InterruptedException {
+        return Paired.measure(lengths.pairs, ours, theirs, measurement);
+    }
+
     private Paired<LoadMeasurement> measure(
             ClosedLoopLoad a, ClosedLoopLoad b, OperationKind kind, int clients, boolean leaderOnly)
             throws IOException, InterruptedException {
         Paired<LoadMeasurement> measured =
-                Paired.measure(
-                        lengths.pairs,
-                        a,
-                        b,
-                        load -> load.run(kind, clients, leaderOnly, lengths.seconds));
+                pairs(a, b, load -> load.run(kind, clients, leaderOnly, lengths.seconds));
         if (kind == PUT && clients > 1) {
             a.compact();
             b.compact();
@@ -292,8 +277,7 @@ public final class TargetsBench {
     private List<Figure> start(ClosedLoopLoad a, ClosedLoopLoad b)
             throws IOException, InterruptedException {
         Paired<Restart> restarts =
-                Paired.measure(
-                        lengths.pairs,
+                pairs(
                         a,
                         b,
                         load ->
@@ -323,10 +307,7 @@ public final class TargetsBench {
         a.run(warmUpSeconds(ours, lengths.warmUpSeconds / 2));
         row(
                 TargetRow.KUBERNETES,
-                () ->
-                        TargetFigures.kubernetes(
-                                Paired.measure(
-                                        lengths.pairs, a, b, load -> load.run(lengths.seconds))));
+                () -> TargetFigures.kubernetes(pairs(a, b, load -> load.run(lengths.seconds))));
     }
 
     private void fiveMembers(ProcessCluster ours, ProcessCluster theirs)
@@ -354,11 +335,7 @@ public final class TargetsBench {
             load.compact();
         }
         Paired<LoadMeasurement> measured =
-                Paired.measure(
-                        lengths.pairs,
-                        a,
-                        b,
-                        load -> load.run(PUT, writers, false, lengths.seconds));
+                pairs(a, b, load -> load.run(PUT, writers, false, lengths.seconds));
         verify(a, b);
         return measured;
     }
