@@ -108,7 +108,7 @@ public final class AsyncClient {
      * only after it has removed that history.
      */
     public CompletableFuture<Result.Compact> compact(long revision, boolean physical) {
-        CompactionRequest request =
+        var request =
                 CompactionRequest.newBuilder().setRevision(revision).setPhysical(physical).build();
         return call(inSession(KVGrpc.getCompactMethod()), request, ProtoMapper::fromProto);
     }
@@ -119,13 +119,13 @@ public final class AsyncClient {
      * minimum.
      */
     public CompletableFuture<Lease> grantLease(long seconds) {
-        LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
+        var request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
         return call(inSession(LeaseGrpc.getLeaseGrantMethod()), request, ProtoMapper::fromProto);
     }
 
     /** Revokes a lease and deletes its keys. */
     public CompletableFuture<Result.Header> revokeLease(long id) {
-        LeaseRevokeRequest request = LeaseRevokeRequest.newBuilder().setID(id).build();
+        var request = LeaseRevokeRequest.newBuilder().setID(id).build();
         return call(inSession(LeaseGrpc.getLeaseRevokeMethod()), request, ProtoMapper::fromProto);
     }
 
@@ -134,7 +134,7 @@ public final class AsyncClient {
      * has expired or was revoked.
      */
     public CompletableFuture<Lease> renewLease(long id) {
-        LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
+        var request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
         // A streaming method, used here with one request and one response.
         return call(
                 idempotent(LeaseGrpc.getLeaseKeepAliveMethod()), request, ProtoMapper::fromProto);
@@ -142,8 +142,7 @@ public final class AsyncClient {
 
     /** Returns the remaining TTL of a lease and, if {@code keys} is true, its attached keys. */
     public CompletableFuture<Lease.Left> leaseTimeToLive(long id, boolean keys) {
-        LeaseTimeToLiveRequest request =
-                LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys).build();
+        var request = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys).build();
         return call(idempotent(LeaseGrpc.getLeaseTimeToLiveMethod()), request, kvMapper::fromProto);
     }
 
@@ -157,7 +156,7 @@ public final class AsyncClient {
 
     /** Lists the IDs of all leases. */
     public CompletableFuture<Lease.All> leases() {
-        LeaseLeasesRequest request = LeaseLeasesRequest.getDefaultInstance();
+        var request = LeaseLeasesRequest.getDefaultInstance();
         return call(idempotent(LeaseGrpc.getLeaseLeasesMethod()), request, ProtoMapper::fromProto);
     }
 
@@ -177,7 +176,7 @@ public final class AsyncClient {
     }
 
     private <T> CompletableFuture<T> status(String endpoint, Function<StatusResponse, T> mapper) {
-        StatusRequest request = StatusRequest.getDefaultInstance();
+        var request = StatusRequest.getDefaultInstance();
         return client.pinnedTo(endpoint)
                 .async()
                 .call(idempotent(MaintenanceGrpc.getStatusMethod()), request, mapper);
@@ -193,8 +192,7 @@ public final class AsyncClient {
      * local state, which may be stale.
      */
     public CompletableFuture<Members> members(boolean serializable) {
-        MemberListRequest request =
-                MemberListRequest.newBuilder().setLinearizable(!serializable).build();
+        var request = MemberListRequest.newBuilder().setLinearizable(!serializable).build();
         return call(idempotent(ClusterGrpc.getMemberListMethod()), request, ProtoMapper::fromProto);
     }
 
@@ -203,7 +201,7 @@ public final class AsyncClient {
      * with {@code learner}, when it is promoted.
      */
     public CompletableFuture<Members.Added> addMember(List<String> peerUrls, boolean learner) {
-        MemberAddRequest request =
+        var request =
                 MemberAddRequest.newBuilder()
                         .addAllPeerURLs(peerUrls)
                         .setIsLearner(learner)
@@ -213,20 +211,19 @@ public final class AsyncClient {
 
     /** Removes a member from the cluster and returns the remaining members. */
     public CompletableFuture<Members> removeMember(long id) {
-        MemberRemoveRequest request = MemberRemoveRequest.newBuilder().setID(id).build();
+        var request = MemberRemoveRequest.newBuilder().setID(id).build();
         return call(once(ClusterGrpc.getMemberRemoveMethod()), request, ProtoMapper::fromProto);
     }
 
     /** Changes the peer URLs of a member. */
     public CompletableFuture<Members> updateMember(long id, List<String> peerUrls) {
-        MemberUpdateRequest request =
-                MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(peerUrls).build();
+        var request = MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(peerUrls).build();
         return call(once(ClusterGrpc.getMemberUpdateMethod()), request, ProtoMapper::fromProto);
     }
 
     /** Promotes a learner that has caught up to a voter. */
     public CompletableFuture<Members> promoteMember(long id) {
-        MemberPromoteRequest request = MemberPromoteRequest.newBuilder().setID(id).build();
+        var request = MemberPromoteRequest.newBuilder().setID(id).build();
         return call(once(ClusterGrpc.getMemberPromoteMethod()), request, ProtoMapper::fromProto);
     }
 
@@ -236,7 +233,7 @@ public final class AsyncClient {
      * must have refused that directory. etcd does not have this call.
      */
     public CompletableFuture<Members> readmitMember(long id) {
-        MemberReadmitRequest request = MemberReadmitRequest.newBuilder().setID(id).build();
+        var request = MemberReadmitRequest.newBuilder().setID(id).build();
         return call(once(AdminGrpc.getMemberReadmitMethod()), request, ProtoMapper::fromProto);
     }
 
@@ -246,13 +243,13 @@ public final class AsyncClient {
      * CallException.NotLeader}.
      */
     public CompletableFuture<Long> moveLeader(long targetId) {
-        MoveLeaderRequest request = MoveLeaderRequest.newBuilder().setTargetID(targetId).build();
+        var request = MoveLeaderRequest.newBuilder().setTargetID(targetId).build();
         return call(once(MaintenanceGrpc.getMoveLeaderMethod()), request, ignored -> targetId);
     }
 
     /** Lists the active alarms. */
     public CompletableFuture<Maintenance.Alarms> alarms() {
-        AlarmRequest request = AlarmRequest.getDefaultInstance();
+        var request = AlarmRequest.getDefaultInstance();
         return call(idempotent(MaintenanceGrpc.getAlarmMethod()), request, ProtoMapper::fromProto);
     }
 

@@ -62,19 +62,19 @@ public final class Users {
 
     /** Enables authentication. A user {@code root} with the role {@code root} must exist. */
     public Header enable() {
-        AuthEnableRequest request = AuthEnableRequest.getDefaultInstance();
+        var request = AuthEnableRequest.getDefaultInstance();
         return change(AuthGrpc.getAuthEnableMethod(), request, reply -> reply.getHeader());
     }
 
     /** Disables authentication. */
     public Header disable() {
-        AuthDisableRequest request = AuthDisableRequest.getDefaultInstance();
+        var request = AuthDisableRequest.getDefaultInstance();
         return change(AuthGrpc.getAuthDisableMethod(), request, reply -> reply.getHeader());
     }
 
     /** Returns whether authentication is enabled. */
     public Status status() {
-        AuthStatusRequest request = AuthStatusRequest.getDefaultInstance();
+        var request = AuthStatusRequest.getDefaultInstance();
         return read(AuthGrpc.getAuthStatusMethod(), request, AuthProtoMapper::fromProto);
     }
 
@@ -97,13 +97,13 @@ public final class Users {
 
     /** Deletes a user. */
     public Header delete(String user) {
-        AuthUserDeleteRequest request = AuthUserDeleteRequest.newBuilder().setName(user).build();
+        var request = AuthUserDeleteRequest.newBuilder().setName(user).build();
         return change(AuthGrpc.getUserDeleteMethod(), request, reply -> reply.getHeader());
     }
 
     /** Changes a user's password. Clients that logged in with the old one must log in again. */
     public Header changePassword(String user, String password) {
-        AuthUserChangePasswordRequest request =
+        var request =
                 AuthUserChangePasswordRequest.newBuilder()
                         .setName(user)
                         .setPassword(password)
@@ -113,57 +113,55 @@ public final class Users {
 
     /** Lists the roles of a user. */
     public Names rolesOf(String user) {
-        AuthUserGetRequest request = AuthUserGetRequest.newBuilder().setName(user).build();
+        var request = AuthUserGetRequest.newBuilder().setName(user).build();
         return read(AuthGrpc.getUserGetMethod(), request, AuthProtoMapper::fromProto);
     }
 
     /** Lists all users. */
     public Names all() {
-        AuthUserListRequest request = AuthUserListRequest.getDefaultInstance();
+        var request = AuthUserListRequest.getDefaultInstance();
         return read(AuthGrpc.getUserListMethod(), request, AuthProtoMapper::fromProto);
     }
 
     /** Grants a role to a user. */
     public Header grantRole(String user, String role) {
-        AuthUserGrantRoleRequest request =
-                AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build();
+        var request = AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build();
         return change(AuthGrpc.getUserGrantRoleMethod(), request, reply -> reply.getHeader());
     }
 
     /** Revokes a role from a user. */
     public Header revokeRole(String user, String role) {
-        AuthUserRevokeRoleRequest request =
-                AuthUserRevokeRoleRequest.newBuilder().setName(user).setRole(role).build();
+        var request = AuthUserRevokeRoleRequest.newBuilder().setName(user).setRole(role).build();
         return change(AuthGrpc.getUserRevokeRoleMethod(), request, reply -> reply.getHeader());
     }
 
     /** Adds a role without permissions. */
     public Header addRole(String role) {
-        AuthRoleAddRequest request = AuthRoleAddRequest.newBuilder().setName(role).build();
+        var request = AuthRoleAddRequest.newBuilder().setName(role).build();
         return change(AuthGrpc.getRoleAddMethod(), request, reply -> reply.getHeader());
     }
 
     /** Deletes a role and revokes it from all users. */
     public Header deleteRole(String role) {
-        AuthRoleDeleteRequest request = AuthRoleDeleteRequest.newBuilder().setRole(role).build();
+        var request = AuthRoleDeleteRequest.newBuilder().setRole(role).build();
         return change(AuthGrpc.getRoleDeleteMethod(), request, reply -> reply.getHeader());
     }
 
     /** Returns the permissions of a role. */
     public Role role(String name) {
-        AuthRoleGetRequest request = AuthRoleGetRequest.newBuilder().setRole(name).build();
+        var request = AuthRoleGetRequest.newBuilder().setRole(name).build();
         return read(AuthGrpc.getRoleGetMethod(), request, AuthProtoMapper::fromProto);
     }
 
     /** Lists all roles. */
     public Names roles() {
-        AuthRoleListRequest request = AuthRoleListRequest.getDefaultInstance();
+        var request = AuthRoleListRequest.getDefaultInstance();
         return read(AuthGrpc.getRoleListMethod(), request, AuthProtoMapper::fromProto);
     }
 
     /** Grants a permission to a role, replacing any permission for exactly the same range. */
     public Header grant(String role, Permission permission) {
-        AuthRoleGrantPermissionRequest request =
+        var request =
                 AuthRoleGrantPermissionRequest.newBuilder()
                         .setName(role)
                         .setPerm(AuthProtoMapper.toProto(permission))
@@ -173,7 +171,7 @@ public final class Users {
 
     /** Revokes the role's permission for exactly this range. */
     public Header revoke(String role, Range range) {
-        AuthRoleRevokePermissionRequest request =
+        var request =
                 AuthRoleRevokePermissionRequest.newBuilder()
                         .setRole(role)
                         .setKey(range.key())

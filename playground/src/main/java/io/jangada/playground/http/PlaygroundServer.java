@@ -125,15 +125,10 @@ public final class PlaygroundServer implements AutoCloseable {
             case "GET /api/session" -> sendJson(exchange, 200, api.session());
             case "POST /api/run" -> sendJson(exchange, 200, api.runWindow(readJson(exchange)));
             case "POST /api/file" -> sendJson(exchange, 200, api.fileWindow(readJson(exchange)));
-            case "POST /api/open" ->
-                    sendJson(
-                            exchange,
-                            200,
-                            api.open(
-                                    readBody(
-                                            exchange,
-                                            "application/octet-stream",
-                                            StepFiles.BYTES_MAX)));
+            case "POST /api/open" -> {
+                byte[] file = readBody(exchange, "application/octet-stream", StepFiles.BYTES_MAX);
+                sendJson(exchange, 200, api.open(file));
+            }
             default -> {
                 if (!exchange.getRequestMethod().equals("GET") || !path.startsWith(STATIC)) {
                     throw new RefusedRequest(404, "no such page or request");

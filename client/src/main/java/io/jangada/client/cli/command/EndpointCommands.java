@@ -43,11 +43,7 @@ public record EndpointCommands(Client client, List<String> endpoints, CommandCon
             try {
                 results.add(new EndpointStatus(ByteText.of(endpoint), await(requests.get(i))));
             } catch (CallException failure) {
-                console.err(
-                        "Failed to get the status of endpoint %s (%s)\n"
-                                .formatted(
-                                        ByteText.of(endpoint),
-                                        EtcdctlErrors.warnAndFormat(failure, console)));
+                reportFailure("status", endpoint, failure);
             }
         }
         printer.endpointStatuses(results);
@@ -97,15 +93,10 @@ public record EndpointCommands(Client client, List<String> endpoints, CommandCon
         String lastError = "";
         for (String endpoint : endpoints) {
             try {
-                results.add(
-                        new ResultPrinter.EndpointHash(
-                                ByteText.of(endpoint),
-                                client.maintenance().hashKv(endpoint, revision)));
+                Maintenance.Sum hash = client.maintenance().hashKv(endpoint, revision);
+                results.add(new ResultPrinter.EndpointHash(ByteText.of(endpoint), hash));
             } catch (CallException failure) {
-                lastError = EtcdctlErrors.warnAndFormat(failure, console);
-                console.err(
-                        "Failed to get the hash of endpoint %s (%s)\n"
-                                .formatted(ByteText.of(endpoint), lastError));
+                lastError = reportFailure("hash", endpoint, failure);
             }
         }
         printer.endpointHashes(results);
@@ -138,6 +129,14 @@ public record EndpointCommands(Client client, List<String> endpoints, CommandCon
             }
         }
         return allSucceeded;
+    }
+
+    /** Returns the reason that it printed. */
+    private String reportFailure(String what, String endpoint, CallException failure) {
+        String reason = EtcdctlErrors.warnAndFormat(failure, console);
+        String name = ByteText.of(endpoint);
+        console.err("Failed to get the %s of endpoint %s (%s)\n".formatted(what, name, reason));
+        return reason;
     }
 
     /** Waits for the future, and rethrows a {@link CallException} unwrapped. */

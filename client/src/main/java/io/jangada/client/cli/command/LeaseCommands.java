@@ -80,12 +80,8 @@ public record LeaseCommands(CommandFlags flags, ResultPrinter printer, CommandCo
         try {
             return call.get();
         } catch (CallException failure) {
-            throw new CommandException(
-                    "failed to "
-                            + verb
-                            + " lease ("
-                            + EtcdctlErrors.warnAndFormat(failure, console)
-                            + ")");
+            String reason = EtcdctlErrors.warnAndFormat(failure, console);
+            throw new CommandException("failed to " + verb + " lease (" + reason + ")");
         }
     }
 

@@ -10,6 +10,7 @@ import io.jangada.client.cli.text.CommandException;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /** Runs the {@code member} commands, which list and change the cluster's members. */
@@ -19,24 +20,17 @@ public record MemberCommands(CommandFlags flags, ResultPrinter printer, List<Str
     public void run(String command, Client client) {
         switch (command) {
             case "add" -> add(client);
-            case "remove" -> {
-                long id = parseMemberId();
-                printer.memberChanged("removed from", id, client.removeMember(id));
-            }
-            case "update" -> {
-                long id = parseMemberId();
-                printer.memberChanged("updated in", id, client.updateMember(id, parsePeerUrls()));
-            }
-            case "promote" -> {
-                long id = parseMemberId();
-                printer.memberChanged("promoted in", id, client.promoteMember(id));
-            }
-            case "readmit" -> {
-                long id = parseMemberId();
-                printer.memberChanged("re-admitted to", id, readmit(client, id));
-            }
+            case "remove" -> change("removed from", client::removeMember);
+            case "update" -> change("updated in", id -> client.updateMember(id, parsePeerUrls()));
+            case "promote" -> change("promoted in", client::promoteMember);
+            case "readmit" -> change("re-admitted to", id -> readmit(client, id));
             default -> printer.members(client.members(KvArgumentParser.isSerializable(flags)));
         }
+    }
+
+    private void change(String how, LongFunction<Members> call) {
+        long id = parseMemberId();
+        printer.memberChanged(how, id, call.apply(id));
     }
 
     /** A wiped member may stop before every peer has refused it, so any endpoint may be the one. */

@@ -1,5 +1,7 @@
 package io.jangada.client.cli.command;
 
+import static io.jangada.client.cli.text.ByteText.formatSize;
+
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.client.BackupFormat;
 import io.jangada.client.CallException;
@@ -13,7 +15,6 @@ import io.jangada.client.cli.text.CommandException;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -131,41 +132,31 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
     }
 
     static void showProgress(ProgressLine progress, String verb, long done, long remaining) {
-        progress.update(() ->
-                verb
-                        + " "
-                        + ByteText.formatSize(done)
-                        + " of "
-                        + ByteText.formatSize(done + remaining));
+        progress.update(
+                () -> verb + " " + formatSize(done) + " of " + formatSize(done + remaining));
     }
 
     /** Reads the file back and verifies the SHA-256 checksum at its end. */
     private static void verifyChecksum(Path part, ProgressLine progress) throws IOException {
-        try (FileChannel channel = FileChannel.open(part, StandardOpenOption.READ)) {
-            long bytes = channel.size();
+        try (var in = Files.newInputStream(part)) {
+            long bytes = Files.size(part);
             if (bytes % BLOCK_BYTES != CHECKSUM_BYTES) {
                 throw new CommandException("sha256 checksum not found [bytes: " + bytes + "]");
             }
             MessageDigest digest = sha256();
-            ByteBuffer piece = ByteBuffer.allocate(BUFFER_BYTES);
-            for (long left = bytes - CHECKSUM_BYTES; left > 0; left -= piece.limit()) {
-                readFully(channel, piece.clear().limit((int) Math.min(left, BUFFER_BYTES)));
-                digest.update(piece.flip());
+            byte[] piece = new byte[BUFFER_BYTES];
+            for (long left = bytes - CHECKSUM_BYTES; left > 0; left -= BUFFER_BYTES) {
+                digest.update(
+                        piece, 0, in.readNBytes(piece, 0, (int) Math.min(left, BUFFER_BYTES)));
                 showProgress(progress, "checked", bytes - CHECKSUM_BYTES - left, left);
             }
-            ByteBuffer sum = ByteBuffer.allocate(CHECKSUM_BYTES);
-            readFully(channel, sum);
-            if (!Arrays.equals(sum.array(), digest.digest())) {
+            byte[] sum = in.readNBytes(CHECKSUM_BYTES);
+            if (sum.length < CHECKSUM_BYTES) {
+                throw new IOException("the file was truncated while it was being verified");
+            }
+            if (!Arrays.equals(sum, digest.digest())) {
                 throw new CommandException(
                         "the downloaded snapshot does not match its sha256 checksum; try again");
-            }
-        }
-    }
-
-    private static void readFully(FileChannel channel, ByteBuffer target) throws IOException {
-        while (target.hasRemaining()) {
-            if (channel.read(target) < 0) {
-                throw new IOException("the file was truncated while it was being verified");
             }
         }
     }

@@ -15,7 +15,6 @@ import io.jangada.api.etcdserverpb.DowngradeResponse;
 import io.jangada.api.etcdserverpb.LeaseGrantResponse;
 import io.jangada.api.etcdserverpb.LeaseLeasesResponse;
 import io.jangada.api.etcdserverpb.LeaseRevokeResponse;
-import io.jangada.api.etcdserverpb.LeaseStatus;
 import io.jangada.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.jangada.api.etcdserverpb.Member;
 import io.jangada.api.etcdserverpb.MemberAddResponse;
@@ -107,23 +106,20 @@ record ProtobufPrinter(CommandConsole console) implements ResultPrinter {
     }
 
     private static TxnResponse.Builder toProto(Result.Txn txn) {
-        return TxnResponse.newBuilder()
-                .setHeader(header(txn.header()))
-                .setSucceeded(txn.succeeded())
-                .addAllResponses(
-                        txn.results().stream().map(ProtobufPrinter::toResponseOp).toList());
-    }
-
-    private static ResponseOp toResponseOp(Result result) {
-        ResponseOp.Builder builder = ResponseOp.newBuilder();
-        return switch (result) {
-            case Result.Put put -> builder.setResponsePut(toProto(put)).build();
-            case Result.Get get -> builder.setResponseRange(toProto(get)).build();
-            case Result.Delete delete -> builder.setResponseDeleteRange(toProto(delete)).build();
-            case Result.Txn txn -> builder.setResponseTxn(toProto(txn)).build();
-            case Result.Compact ignored ->
-                    throw new IllegalStateException("a transaction cannot contain a compaction");
-        };
+        var builder = TxnResponse.newBuilder().setHeader(header(txn.header()));
+        for (Result result : txn.results()) {
+            ResponseOp.Builder part = builder.addResponsesBuilder();
+            switch (result) {
+                case Result.Put put -> part.setResponsePut(toProto(put));
+                case Result.Get get -> part.setResponseRange(toProto(get));
+                case Result.Delete delete -> part.setResponseDeleteRange(toProto(delete));
+                case Result.Txn nested -> part.setResponseTxn(toProto(nested));
+                case Result.Compact ignored ->
+                        throw new IllegalStateException(
+                                "a transaction cannot contain a compaction");
+            }
+        }
+        return builder.setSucceeded(txn.succeeded());
     }
 
     @Override
@@ -196,22 +192,16 @@ record ProtobufPrinter(CommandConsole console) implements ResultPrinter {
 
     @Override
     public void leases(Lease.All result) {
-        print(
-                LeaseLeasesResponse.newBuilder()
-                        .setHeader(header(result.header()))
-                        .addAllLeases(
-                                result.ids().stream()
-                                        .map(id -> LeaseStatus.newBuilder().setID(id).build())
-                                        .toList()));
+        var all = LeaseLeasesResponse.newBuilder().setHeader(header(result.header()));
+        result.ids().forEach(id -> all.addLeasesBuilder().setID(id));
+        print(all);
     }
 
     @Override
     public void events(Watch.Events result) {
-        print(
-                WatchResponse.newBuilder()
-                        .setHeader(header(result.header()))
-                        .addAllEvents(
-                                result.events().stream().map(ProtobufPrinter::toProto).toList()));
+        var all = WatchResponse.newBuilder().setHeader(header(result.header()));
+        result.events().forEach(event -> all.addEvents(toProto(event)));
+        print(all);
     }
 
     private static Event toProto(Watch.Event event) {
@@ -259,11 +249,9 @@ record ProtobufPrinter(CommandConsole console) implements ResultPrinter {
 
     @Override
     public void role(String name, Users.Role result) {
-        print(
-                AuthRoleGetResponse.newBuilder()
-                        .setHeader(header(result.header()))
-                        .addAllPerm(
-                                result.permissions().stream().map(ProtobufPrinter::wire).toList()));
+        var role = AuthRoleGetResponse.newBuilder().setHeader(header(result.header()));
+        result.permissions().forEach(permission -> role.addPerm(wire(permission)));
+        print(role);
     }
 
     static io.jangada.api.authpb.Permission wire(Permission permission) {
