@@ -28,6 +28,8 @@ public record MemberChangeExecutor(
         HostEnvironment environment,
         Duration timeout)
         implements RetryLoop.Policy {
+    private static final System.Logger LOG = System.getLogger(MemberChangeExecutor.class.getName());
+
     /** The end of an attempt. Only one that has made a proposal is repeated. */
     private static final class Failure extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -57,7 +59,14 @@ public record MemberChangeExecutor(
     }
 
     private static EtcdError errorOf(Throwable thrown) {
-        return thrown instanceof Failure failure ? failure.error : EtcdError.TIMED_OUT;
+        if (thrown instanceof Failure failure) {
+            return failure.error;
+        }
+        LOG.log(
+                System.Logger.Level.ERROR,
+                "a membership change failed, and its outcome is unknown",
+                thrown);
+        return EtcdError.TIMED_OUT;
     }
 
     @Override
