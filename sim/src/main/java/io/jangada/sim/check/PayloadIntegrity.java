@@ -23,6 +23,10 @@ final class PayloadIntegrity extends Invariant {
     @Nullable String onSend(ClusterView cluster, ShadowMember server, Frame frame) {
         if (frame.message() instanceof Message.AppendEntries append) {
             Entries entries = append.entries();
+            if (entries.count() != frame.payloads().size()) {
+                return "%s sent %d entries with %d payloads"
+                        .formatted(server, entries.count(), frame.payloads().size());
+            }
             return check(cluster, server, entries.first(), entries::term, frame.payloads());
         }
         return PeerCodec.decode(frame) instanceof PeerMessage.Repair repair
