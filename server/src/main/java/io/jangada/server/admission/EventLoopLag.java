@@ -25,11 +25,7 @@ final class EventLoopLag implements AutoCloseable {
      */
     long takeMaxLagNanos() {
         long now = System.nanoTime();
-        long maxLagNanos = 0;
-        for (LagProbe loop : loops) {
-            maxLagNanos = Math.max(maxLagNanos, loop.takeMaxLagNanos(now));
-        }
-        return maxLagNanos;
+        return loops.stream().mapToLong(loop -> loop.takeMaxLagNanos(now)).reduce(0, Math::max);
     }
 
     /** Returns whether a loop is behind with its probe, and so may have unread calls. */

@@ -78,14 +78,6 @@ final class JsonCall extends ServiceCall {
         }
     }
 
-    private void onEnded() {
-        if (!closed) {
-            closed = true;
-            cancelled = true;
-        }
-        notifyEnd();
-    }
-
     @Override
     public void request(int messages) {
         onDemand.accept(messages);

@@ -35,6 +35,14 @@ public final class JsonGateway implements RouteHandler {
                     SessionMetadata.SEQUENCE,
                     SessionMetadata.FIRST_INCOMPLETE);
 
+    private static final List<String> FORWARDED_HEADERS =
+            List.of(
+                    "authorization",
+                    "grpc-timeout",
+                    "hasleader",
+                    "token",
+                    BackupMetadata.FORMAT.name());
+
     private final int messageBytesMax;
 
     /**
@@ -84,18 +92,12 @@ public final class JsonGateway implements RouteHandler {
             Metadata metadata) {
         if (method == null) {
             refuse(exchange, HttpResponseStatus.NOT_FOUND, Status.NOT_FOUND);
-            return;
-        }
-        if (!exchange.method().equals("POST")) {
+        } else if (!exchange.method().equals("POST")) {
             refuse(exchange, HttpResponseStatus.METHOD_NOT_ALLOWED, Status.UNIMPLEMENTED);
-            return;
+        } else {
+            JsonResponseSink out = new JsonResponseSink.HttpBody(exchange);
+            startCall(exchange, exchange.body(), method, metadata, out);
         }
-        startCall(
-                exchange,
-                exchange.body(),
-                method,
-                metadata,
-                new JsonResponseSink.HttpBody(exchange));
     }
 
     /** Returns the method at a path such as {@code /v3/kv/range}, or null if there is none. */
@@ -145,13 +147,7 @@ public final class JsonGateway implements RouteHandler {
 
     private static Metadata metadata(HttpExchange exchange) {
         Metadata metadata = newGatewayMetadata(exchange);
-        for (String name :
-                List.of(
-                        "authorization",
-                        "grpc-timeout",
-                        "hasleader",
-                        "token",
-                        BackupMetadata.FORMAT.name())) {
+        for (String name : FORWARDED_HEADERS) {
             String value = exchange.header(METADATA_PREFIX + name);
             if (value == null && !name.equals("token")) {
                 value = exchange.header(name);

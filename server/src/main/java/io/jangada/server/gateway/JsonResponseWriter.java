@@ -39,13 +39,7 @@ final class JsonResponseWriter {
     void writeLine(JsonText text, Runnable onSent) {
         enqueue(() -> {
             writeOk(JsonResponseSink.UNKNOWN_LENGTH);
-            Future<?> write = sink.write(text);
-            Future<?> _ =
-                    write.addListener(_ -> {
-                        if (write.isSuccess()) {
-                            onSent.run();
-                        }
-                    });
+            HttpExchange.whenSent(sink.write(text), onSent);
         });
     }
 

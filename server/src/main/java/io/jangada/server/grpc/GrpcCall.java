@@ -105,16 +105,8 @@ final class GrpcCall extends ServiceCall {
         notifyEnd();
     }
 
-    private void onEnded() {
-        if (!closed) {
-            closed = true;
-            cancelled = true;
-        }
-        release();
-        notifyEnd();
-    }
-
-    private void release() {
+    @Override
+    protected void release() {
         permit.release();
         reader.close();
     }

@@ -17,6 +17,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Starts the gRPC calls of a set of services. It treats a request's content type and compression as
@@ -60,7 +61,7 @@ public final class GrpcHandler implements HttpHandler {
         boolean isGrpc = GrpcHeaders.isGrpc(exchange.header(HttpHeaderNames.CONTENT_TYPE));
         if (method == null && isGrpc && exchange.isHttp2()) {
             String message = "unknown method %.128s".formatted(exchange.target());
-            respond(exchange, unimplemented(message));
+            exchange.writeHeaders(unimplemented(message), true);
         } else if (method == null) {
             fallback.handle(exchange);
         } else if (!isGrpc) {
@@ -87,7 +88,7 @@ public final class GrpcHandler implements HttpHandler {
         if (exchange.isHttp2()
                 && GrpcHeaders.isGrpc(exchange.header(HttpHeaderNames.CONTENT_TYPE))) {
             // After this read of the socket, which usually has the end of the request too.
-            exchange.eventLoop().execute(() -> respond(exchange, TOO_MANY_REQUESTS));
+            exchange.eventLoop().execute(() -> exchange.writeHeaders(TOO_MANY_REQUESTS, true));
         } else {
             fallback.refuse(exchange);
         }
@@ -99,7 +100,7 @@ public final class GrpcHandler implements HttpHandler {
         if (encoding != null && !encoding.isEmpty() && !encoding.equals("identity")) {
             decompressor = DecompressorRegistry.getDefaultInstance().lookupDecompressor(encoding);
             if (decompressor == null) {
-                respond(exchange, unknownCompression(encoding));
+                exchange.writeHeaders(unknownCompression(encoding), true);
                 return;
             }
         }
@@ -109,7 +110,7 @@ public final class GrpcHandler implements HttpHandler {
             exchange.markShed();
             // A client that gets a response before its request has ended resets its stream, and
             // too many resets would close its connection.
-            exchange.body().skip(() -> respond(exchange, TOO_MANY_REQUESTS));
+            exchange.body().skip(() -> exchange.writeHeaders(TOO_MANY_REQUESTS, true));
         } else {
             new GrpcCall(exchange, method, permit, messageBytesMax, decompressor).start();
         }
@@ -121,18 +122,11 @@ public final class GrpcHandler implements HttpHandler {
     }
 
     private static Http2Headers unknownCompression(String encoding) {
-        return unimplemented(
-                        "grpc: Decompressor is not installed for grpc-encoding \"%.64s\""
-                                .formatted(encoding))
-                .add(
-                        GrpcHeaders.ACCEPT_ENCODING,
-                        String.join(
-                                ",",
-                                DecompressorRegistry.getDefaultInstance()
-                                        .getAdvertisedMessageEncodings()));
-    }
-
-    private static void respond(HttpExchange exchange, Http2Headers response) {
-        exchange.writeHeaders(response, true);
+        String message =
+                "grpc: Decompressor is not installed for grpc-encoding \"%.64s\""
+                        .formatted(encoding);
+        Set<String> known =
+                DecompressorRegistry.getDefaultInstance().getAdvertisedMessageEncodings();
+        return unimplemented(message).add(GrpcHeaders.ACCEPT_ENCODING, String.join(",", known));
     }
 }

@@ -80,12 +80,7 @@ final class GrpcResponseWriter {
         ensureHeaders();
         Future<?> written = exchange.writeData(data, false);
         if (onSent != null) {
-            Future<?> _ =
-                    written.addListener(_ -> {
-                        if (written.isSuccess()) {
-                            onSent.run();
-                        }
-                    });
+            HttpExchange.whenSent(written, onSent);
         }
     }
 

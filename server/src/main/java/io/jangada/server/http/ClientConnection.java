@@ -13,6 +13,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /** What the requests of one connection share, whatever its protocol. Owned by its event loop. */
 final class ClientConnection {
@@ -122,6 +124,16 @@ final class ClientConnection {
             flushScheduled = true;
             channel.eventLoop().execute(flush);
         }
+    }
+
+    /** Runs {@code task} on the event loop after a delay, even if the connection has closed. */
+    void runAfter(long millis, Runnable task) {
+        Future<?> _ = channel.eventLoop().schedule(task, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Closes without waiting for unsent data. */
+    void closeNow() {
+        closeSocket(channel);
     }
 
     private void flush() {

@@ -159,7 +159,7 @@ final class Http1Exchange extends HttpExchange {
 
     @Override
     void sendReset() {
-        closeConnection();
+        connection.closeNow();
     }
 
     /** The rest of the body has to be read even after the response, to find the next request. */

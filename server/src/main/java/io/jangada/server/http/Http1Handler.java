@@ -17,7 +17,6 @@ import io.netty.util.ReferenceCountUtil;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -140,9 +139,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter implements Connect
             connection.evict();
         } else {
             Runnable again = () -> checkHalfClosed(writes, silent + HALF_CLOSED_POLL_MILLIS);
-            Future<?> _ =
-                    exchange.eventLoop()
-                            .schedule(again, HALF_CLOSED_POLL_MILLIS, TimeUnit.MILLISECONDS);
+            connection.runAfter(HALF_CLOSED_POLL_MILLIS, again);
         }
     }
 
@@ -182,7 +179,8 @@ final class Http1Handler extends ChannelInboundHandlerAdapter implements Connect
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event == ClientConnection.Event.DRAIN) {
-            drain(context);
+            draining = true;
+            connection.runAfter(ClientConnection.DRAIN_MILLIS, this::closeIfIdle);
         } else if (event instanceof ChannelInputShutdownEvent && !inputEnded) {
             inputEnded = true;
             closeIfInputIsMissing();
@@ -193,18 +191,10 @@ final class Http1Handler extends ChannelInboundHandlerAdapter implements Connect
     }
 
     /** HTTP/1.1 cannot announce a shutdown, so an idle connection is closed after a short delay. */
-    private void drain(ChannelHandlerContext context) {
-        draining = true;
-        Runnable closeIfIdle =
-                () -> {
-                    if (current == null || current.hasEnded()) {
-                        close();
-                    }
-                };
-        Future<?> _ =
-                context.executor()
-                        .schedule(
-                                closeIfIdle, ClientConnection.DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+    private void closeIfIdle() {
+        if (current == null || current.hasEnded()) {
+            close();
+        }
     }
 
     @Override

@@ -86,7 +86,7 @@ final class Http2Exchange extends HttpExchange {
         Runnable check =
                 () -> {
                     if (output.slicer.sentBytes() == sentBefore) {
-                        closeConnection();
+                        connection.closeNow();
                     } else {
                         closeUnlessSocketIsRead();
                     }

@@ -29,7 +29,6 @@ import io.netty.handler.timeout.IdleStateHandler;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -139,7 +138,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
                 && !floodGuard.admit(client.writes(), context.executor().ticker().nanoTime())) {
             data.release();
             sendLastGoAway(context, Http2Error.ENHANCE_YOUR_CALM);
-            ClientConnection.closeSocket(context.channel());
+            client.closeNow();
             return;
         }
         super.channelRead(context, data);
@@ -203,7 +202,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
             ChannelFuture _ = encoder().writePing(context, false, 0, context.newPromise());
             client.scheduleFlush();
         } else if (event instanceof IdleStateEvent) {
-            ClientConnection.closeSocket(context.channel());
+            client.closeNow();
         } else {
             super.userEventTriggered(context, event);
         }
@@ -224,7 +223,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
                         ChannelFuture _ = context.channel().close(); // waits for the streams
                     }
                 };
-        Future<?> _ = context.executor().schedule(close, millis, TimeUnit.MILLISECONDS);
+        client.runAfter(millis, close);
     }
 
     /** See {@link HttpExchange#dismissClient}. */

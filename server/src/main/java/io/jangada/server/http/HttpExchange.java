@@ -236,6 +236,16 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
         return written;
     }
 
+    /** Runs {@code action} when the socket has taken a write, and never if the write fails. */
+    public static void whenSent(Future<?> write, Runnable action) {
+        Future<?> _ =
+                write.addListener(_ -> {
+                    if (write.isSuccess()) {
+                        action.run();
+                    }
+                });
+    }
+
     final boolean isHead() {
         return method().equals("HEAD");
     }
@@ -276,11 +286,6 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
             body.discard();
             sendRefusal();
         }
-    }
-
-    /** Closes the connection without waiting for unsent data. */
-    public final void closeConnection() {
-        ClientConnection.closeSocket(connection.channel);
     }
 
     /** Returns whether the whole response was sent or the client has gone. Thread-safe. */

@@ -57,12 +57,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         long seconds = connection.tls == null ? TIMEOUT_SECONDS : 2 * TIMEOUT_SECONDS;
-        timer =
-                context.executor()
-                        .schedule(
-                                () -> ClientConnection.closeSocket(context.channel()),
-                                seconds,
-                                TimeUnit.SECONDS);
+        timer = context.executor().schedule(connection::closeNow, seconds, TimeUnit.SECONDS);
     }
 
     @Override
@@ -100,7 +95,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         } else if (!delayed) {
             delayed = true;
             if (settings.steering().takeFailure(connection.address, System.nanoTime())) {
-                ClientConnection.closeSocket(context.channel());
+                connection.closeNow();
             } else {
                 startHttp2(context, ConnectionSteering.DELAY_MILLIS);
             }
@@ -114,8 +109,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         }
         if (delayMillis > 0 && settings.steering().isActive()) {
             Runnable again = () -> startHttp2(context, delayMillis - DELAY_POLL_MILLIS);
-            Future<?> _ =
-                    context.executor().schedule(again, DELAY_POLL_MILLIS, TimeUnit.MILLISECONDS);
+            connection.runAfter(DELAY_POLL_MILLIS, again);
         } else if (connection.meter.tryGrow(ConnectionMeter.HTTP2_BYTES)) {
             replaceWith(context, Http2Handler.newHandlers(connection, settings));
             boolean _ = connection.meter.decodeWaitingInput();

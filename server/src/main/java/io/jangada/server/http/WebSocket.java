@@ -25,7 +25,6 @@ import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.channels.ClosedChannelException;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The server's side of a WebSocket. Text and binary messages are read alike, with the backpressure
@@ -33,7 +32,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class WebSocket implements RequestSource {
     /** How long the client has to confirm a close. Closing earlier could cost it unread data. */
-    private static final long CLOSE_TIMEOUT_SECONDS = 2;
+    private static final long CLOSE_TIMEOUT_MILLIS = 2000;
 
     private final ClientConnection connection;
     private final Channel channel;
@@ -143,17 +142,11 @@ public final class WebSocket implements RequestSource {
 
     /** Closes the socket after all that was written. */
     public void close() {
-        Runnable closeSocket = () -> ClientConnection.closeSocket(channel);
         ChannelFuture _ =
                 sendClose(WebSocketCloseStatus.NORMAL_CLOSURE)
                         .addListener(_ -> {
                             output.releaseResponse();
-                            Future<?> _ =
-                                    channel.eventLoop()
-                                            .schedule(
-                                                    closeSocket,
-                                                    CLOSE_TIMEOUT_SECONDS,
-                                                    TimeUnit.SECONDS);
+                            connection.runAfter(CLOSE_TIMEOUT_MILLIS, connection::closeNow);
                         });
         resume();
     }

@@ -64,6 +64,19 @@ public abstract class ServiceCall extends ServerCall<Object, Object> {
         }
     }
 
+    /** Call this when the exchange has ended. A call that is still open is cancelled. */
+    protected final void onEnded() {
+        if (!closed) {
+            closed = true;
+            cancelled = true;
+        }
+        release();
+        notifyEnd();
+    }
+
+    /** Frees what the transport holds for the call's requests. */
+    protected void release() {}
+
     protected final void notifyEnd() {
         Listener<Object> last = listener;
         listener = NO_LISTENER;
