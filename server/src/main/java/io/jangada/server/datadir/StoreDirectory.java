@@ -4,6 +4,8 @@ import io.jangada.database.DurableDatabase;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.internal.driver.CommitHint;
+import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Recovery;
@@ -124,9 +126,18 @@ public final class StoreDirectory implements AutoCloseable {
         }
     }
 
-    /** Whether {@code dataDir} holds a corrupt engine that was set aside. */
-    public static boolean hasSetAside(Path dataDir) {
-        return Files.exists(dataDir.resolve(ServerDirectory.STORE).resolve(SET_ASIDE));
+    /**
+     * Whether a member without an engine probably has a store of cluster version 1. One that has
+     * set its engine aside, or has never committed an entry, is about to get an engine instead.
+     */
+    public static boolean expectsStoreInMemory(Path dataDir) {
+        Path member = dataDir.resolve(DataDirectory.MEMBER);
+        // Release 0.4.0 writes neither of the two files.
+        boolean blank =
+                Files.exists(member.resolve(BootFile.FILE))
+                        && !Files.exists(member.resolve(CommitHint.FILE))
+                        && lacksFullSnapshot(dataDir);
+        return !blank && !Files.exists(dataDir.resolve(ServerDirectory.STORE).resolve(SET_ASIDE));
     }
 
     public DurableDatabase database() {
@@ -260,10 +271,12 @@ public final class StoreDirectory implements AutoCloseable {
      * restore a full snapshot, which the node deletes some seconds after its first checkpoint.
      */
     public boolean canBeRebuiltFromPeers() {
-        String[] files = config.dataDir().resolve(DataDirectory.MEMBER).toFile().list();
-        return database.isDurable()
-                && files != null
-                && Arrays.stream(files).noneMatch(FULL_SNAPSHOT.asMatchPredicate());
+        return database.isDurable() && lacksFullSnapshot(config.dataDir());
+    }
+
+    private static boolean lacksFullSnapshot(Path dataDir) {
+        String[] files = dataDir.resolve(DataDirectory.MEMBER).toFile().list();
+        return files != null && Arrays.stream(files).noneMatch(FULL_SNAPSHOT.asMatchPredicate());
     }
 
     /** Says that the store is corrupt, and names the file or else the directory. */

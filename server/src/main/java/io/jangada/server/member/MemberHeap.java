@@ -75,8 +75,7 @@ public final class MemberHeap implements LegacyHeap.Jvm {
     }
 
     /**
-     * A new member is expected to reach cluster version 2 with little data. One whose engine was
-     * set aside is expected to download another, unless {@link #resize} has started this JVM.
+     * A member that starts with too small a heap calls {@link #resize}, whose choice then stays.
      */
     private boolean startsInMemory() {
         Path data = config.dataDir();
@@ -86,7 +85,8 @@ public final class MemberHeap implements LegacyHeap.Jvm {
         if (StoreDirectory.isOnDisk(data)) {
             return false;
         }
-        return !StoreDirectory.hasSetAside(data)
+        return config.maxClusterVersion() == ClusterVersion.INITIAL
+                || StoreDirectory.expectsStoreInMemory(data)
                 || HeapSizing.derivedHeapBytes() == LegacyHeap.bytes(budgetBytes);
     }
 

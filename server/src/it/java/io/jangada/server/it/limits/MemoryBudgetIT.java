@@ -143,6 +143,18 @@ final class MemoryBudgetIT {
     }
 
     @Test
+    void memberThatHasCommittedNothingRestartsWithTheHeapOfItsBudget() {
+        TestProcess member = start(0, 2);
+        Await.until("the directory exists", () -> Files.exists(folder.resolve("m0/member/boots")));
+        member.close();
+
+        start(1, 2);
+        member = ready(start(0, 2));
+
+        assertThat(heapMib(member)).isEqualTo(200);
+    }
+
+    @Test
     void newMemberGetsTheLargeHeapIfAnotherHoldsTheVersion() throws IOException {
         limitMemory(1024);
         TestProcess member = start(0, 2);
