@@ -13,14 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** Turns the session methods of a {@link Member} into proposals. Thread-safe. */
-final class SessionProposer<R> {
-    private final Member<R> member;
-    private final boolean hasCodec;
-
-    SessionProposer(Member<R> member, boolean hasCodec) {
-        this.member = member;
-        this.hasCodec = hasCodec;
-    }
+record SessionProposer<R>(Member<R> member, boolean hasCodec) {
 
     CompletableFuture<OpenSessionOutcome> open(Duration idleTimeout) {
         return submit(SessionCommand.Open.of(idleTimeout), 0)

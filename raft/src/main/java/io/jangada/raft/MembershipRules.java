@@ -16,17 +16,9 @@ import java.util.Comparator;
  * configuration, which the leader leaves once it is committed. A server becomes a voter only after
  * it has caught up as a learner.
  */
-final class MembershipRules {
+record MembershipRules(RaftState state, ReplicationRules replication) {
     private static final int SERVERS_MAX = 64;
     private static final int ADDRESSES_BYTES_MAX = 1 << 16;
-
-    private final RaftState state;
-    private final ReplicationRules replication;
-
-    MembershipRules(RaftState state, ReplicationRules replication) {
-        this.state = state;
-        this.replication = replication;
-    }
 
     void onChangeMembers(long ticket, Members expected, Members next) {
         Refusal refusal = Refusal.NOT_LEADER;

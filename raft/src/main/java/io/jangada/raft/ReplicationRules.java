@@ -10,14 +10,7 @@ import java.util.TreeMap;
  * The leader's side of log replication: appends entries, sends them to followers, and advances the
  * commit index (Raft thesis §3.5, §3.6, §10.2.1).
  */
-final class ReplicationRules {
-    private final RaftState state;
-    private final ReadRules reads;
-
-    ReplicationRules(RaftState state, ReadRules reads) {
-        this.state = state;
-        this.reads = reads;
-    }
+record ReplicationRules(RaftState state, ReadRules reads) {
 
     /**
      * Takes office after winning an election. The leader appends a no-op, whose commit also commits

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -50,15 +51,14 @@ public final class Training {
     /** Exits with 0 if the whole run succeeded. */
     public static void main(String[] arguments) throws Exception {
         Main.configureLibraries();
-        Thread timeout =
-                Thread.ofPlatform()
-                        .daemon()
-                        .name("training-timeout")
-                        .start(Training::haltAfterTimeout);
+        CompletableFuture<Void> timeout =
+                CompletableFuture.runAsync(
+                        () -> Runtime.getRuntime().halt(Main.EXIT_FAILURE),
+                        CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         run(Path.of(arguments[0]), TimeUnit.SECONDS.toNanos(Long.parseLong(arguments[1])));
         runServerCommand(Path.of(arguments[0], "single"));
         // The JVM writes the cache while it exits, which can take longer than the run.
-        timeout.interrupt();
+        timeout.cancel(false);
         System.exit(0);
     }
 
@@ -66,15 +66,6 @@ public final class Training {
     static void run(Path directory, long nanos)
             throws StartupException, IOException, InterruptedException {
         new Training(directory).run(nanos);
-    }
-
-    private static void haltAfterTimeout() {
-        try {
-            TimeUnit.SECONDS.sleep(TIMEOUT_SECONDS);
-            Runtime.getRuntime().halt(Main.EXIT_FAILURE);
-        } catch (InterruptedException finished) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     private void run(long nanos) throws StartupException, IOException, InterruptedException {

@@ -30,7 +30,7 @@ import java.util.zip.ZipFile;
  * The checkpoint file of a run of many seeds, from which {@code --resume} continues an interrupted
  * run. The statistics include all seeds before {@code next} and no others.
  */
-final class SeedCheckpoint {
+record SeedCheckpoint(Path file, String code, String options) {
     /**
      * The content of the checkpoint file.
      *
@@ -59,20 +59,6 @@ final class SeedCheckpoint {
                     .registerTypeAdapter(Distinct.class, STATES_TO_TEXT)
                     .registerTypeAdapter(Distinct.class, STATES_FROM_TEXT)
                     .create();
-
-    private final Path file;
-    private final String code;
-    private final String options;
-
-    SeedCheckpoint(Path file, String code, String options) {
-        this.file = file;
-        this.code = code;
-        this.options = options;
-    }
-
-    Path file() {
-        return file;
-    }
 
     boolean exists() {
         return Files.exists(file);

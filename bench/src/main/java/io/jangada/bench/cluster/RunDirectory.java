@@ -1,5 +1,8 @@
 package io.jangada.bench.cluster;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+
 import io.jangada.bench.report.Paired;
 
 import org.jspecify.annotations.Nullable;
@@ -9,8 +12,6 @@ import picocli.CommandLine.Option;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
 /** The {@code --dir} option: creates the data directory of a run, on a disk with a real fsync. */
 public final class RunDirectory {
@@ -60,10 +61,6 @@ public final class RunDirectory {
     }
 
     public static void delete(Path run) throws IOException {
-        try (Stream<Path> files = Files.walk(run)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        MoreFiles.deleteRecursively(run, RecursiveDeleteOption.ALLOW_INSECURE);
     }
 }

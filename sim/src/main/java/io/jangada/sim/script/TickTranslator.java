@@ -23,20 +23,12 @@ import java.util.List;
  * events. This class finds the timer events of a tick by trying which of them lead from the state
  * before the tick to the state after it.
  */
-final class TickTranslator {
+record TickTranslator(int servers, Settings settings) {
     /**
      * The number of varints that follow the current time in the encoded timers, besides two for
      * each server.
      */
     private static final int VARINTS_AFTER_NOW = 4;
-
-    private final int servers;
-    private final Settings settings;
-
-    TickTranslator(int servers, Settings settings) {
-        this.servers = servers;
-        this.settings = settings;
-    }
 
     /**
      * Encodes the state before a tick. Only a leader can send entries, so only its encoding

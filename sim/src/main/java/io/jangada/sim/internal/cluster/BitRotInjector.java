@@ -7,16 +7,8 @@ import io.jangada.sim.world.Coverage;
 import java.util.List;
 
 /** Injects bit rot: flips bits in the files of a member that is down. */
-final class BitRotInjector {
+record BitRotInjector(Choice choice, Coverage coverage) {
     private static final int ATTEMPTS = 100;
-
-    private final Choice choice;
-    private final Coverage coverage;
-
-    BitRotInjector(Choice choice, Coverage coverage) {
-        this.choice = choice;
-        this.coverage = coverage;
-    }
 
     /**
      * Picks an offset, preferably of a non-zero byte, because most of a file is zeros that are

@@ -12,16 +12,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /** Generates the auth commands of an administrator, who sets up auth and then keeps changing it. */
-final class AuthGenerator {
+record AuthGenerator(Choice choice, RequestGenerator requests) {
     private static final List<String> ROLES = List.of("red", "green");
-
-    private final Choice choice;
-    private final RequestGenerator requests;
-
-    AuthGenerator(Choice choice, RequestGenerator requests) {
-        this.choice = choice;
-        this.requests = requests;
-    }
 
     /** The next step towards enabled auth with a role for each user, or null if none is needed. */
     @Nullable AuthCommand setUp(AuthStore.State state) {
