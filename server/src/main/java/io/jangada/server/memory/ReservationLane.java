@@ -23,10 +23,12 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Equal bytes are not equal time: a client that stalls holds its memory far longer than one that
  * sends or reads. Once a holder was slow, each prompt one therefore passes a bonus turn to its
- * client's next waiter. At most every second turn is a bonus turn.
+ * client's next waiter. Bonus turns may follow each other for as long as the slow holder took,
+ * unless a waiter is urgent.
  */
 final class ReservationLane {
     private static final long PROMPT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+    private static final long BONUS_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /**
      * A waiting reservation.
@@ -60,6 +62,7 @@ final class ReservationLane {
             new TreeSet<>(Comparator.comparingLong(Waiter::arrival));
     private final SequencedSet<Waiter> bonusTurns = new LinkedHashSet<>();
     private boolean bonusEnabled;
+    private long bonusNanos;
     private boolean lastTurnWasBonus;
     private boolean lifoEnabled;
     private boolean lastTurnWasLifo;
@@ -108,7 +111,9 @@ final class ReservationLane {
     void onReleased(ClientMemory client, long heldNanos) {
         if (heldNanos > PROMPT_NANOS_MAX) {
             bonusEnabled = !waiters.isEmpty();
+            bonusNanos = Math.min(heldNanos, BONUS_NANOS_MAX);
         } else if (bonusEnabled && client.waiterCounts[index] > 0) {
+            bonusNanos -= heldNanos;
             waitersByArrival.stream()
                     .filter(each ->
                             each.reservation().client.equals(client) && !bonusTurns.contains(each))
@@ -119,7 +124,8 @@ final class ReservationLane {
 
     /** Begun responses go first, because they hold memory while they wait. */
     private boolean isBonusTurn() {
-        return !bonusTurns.isEmpty() && !lastTurnWasBonus && bytesHeldByWaiters == 0;
+        boolean due = !lastTurnWasBonus || (bonusNanos > 0 && urgentWaiters == 0);
+        return due && !bonusTurns.isEmpty() && bytesHeldByWaiters == 0;
     }
 
     boolean isLifoTurn() {

@@ -61,23 +61,36 @@ final class MemoryAccountTest {
 
     @ParameterizedTest
     @EnumSource(names = {"RESPONSES", "UPLOADS"})
-    void promptClientGetsEverySecondTurnAmongStalledOnes(MemoryKind kind) {
+    void promptClientGetsAsMuchTimeAsStalledOnes(MemoryKind kind) {
+        assertThat(turns(kind, false)).isEqualTo("PPPPPP-PPPPPP-PP");
+    }
+
+    @Test
+    void promptClientGetsOnlyEverySecondTurnBesideAnUrgentOne() {
+        assertThat(turns(UPLOADS, true)).isEqualTo("PP-P-P-P-P-P-P-P");
+    }
+
+    /**
+     * The order in which one free MiB goes to a client that needs 0.5 s (P), and to those that
+     * stall for 3 s.
+     */
+    private String turns(MemoryKind kind, boolean urgent) {
         Reservation stalled = hold(kind, MIB);
         fill(kind, MIB);
         ClientMemory prompt = account.newClient();
         List<Reservation> served = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            Reservation next = i < 10 ? prompt.newReservation(kind) : empty(kind);
+            Reservation next = i < 20 ? prompt.newReservation(kind) : empty(kind);
+            next.urgent = urgent;
             assertThat(next.resizeOrWait(MIB, () -> served.add(next))).isFalse();
         }
-
-        for (Reservation holder = stalled; served.size() < 20; holder = served.getLast()) {
-            nowNanos += holder.client.equals(prompt) ? 1_000_000 : 3_000_000_000L;
+        StringBuilder order = new StringBuilder();
+        for (Reservation holder = stalled; served.size() < 16; holder = served.getLast()) {
+            nowNanos += holder.client.equals(prompt) ? 500_000_000 : 3_000_000_000L;
             holder.close();
+            order.append(served.getLast().client.equals(prompt) ? 'P' : '-');
         }
-
-        assertThat(served.subList(0, 10)).filteredOn(each -> each.client.equals(prompt)).hasSize(6);
-        assertThat(served).filteredOn(each -> each.client.equals(prompt)).hasSize(10);
+        return order.toString();
     }
 
     @Test
