@@ -194,6 +194,7 @@ public final class MemoryAccount {
                 lane.contendedUntilNanos = nanoClock.getAsLong() + CONTENDED_NANOS;
             } else {
                 reservation.waiter = lane.enqueue(reservation, bytes, onGranted);
+                reservation.waitStartNanos = nanoClock.getAsLong();
                 waiterCount++;
             }
             granted = serveWaiters();
@@ -260,8 +261,7 @@ public final class MemoryAccount {
             reservation.closed = close;
             endWait(reservation, /* served= */ false);
             if (bytes == 0 && reservation.lane.large) {
-                reservation.lane.onReleased(
-                        reservation.client, nanoClock.getAsLong() - reservation.resizedNanos);
+                reservation.lane.onReleased(reservation, nanoClock.getAsLong());
             }
             move(reservation, bytes);
             granted = serveWaiters();

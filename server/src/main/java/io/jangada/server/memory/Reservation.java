@@ -17,6 +17,7 @@ public final class Reservation implements AutoCloseable {
     boolean closed;
     long headroomBytes;
     boolean grantedInLifoTurn;
+    long waitStartNanos;
 
     /** When it last got its size, if that is large. */
     long resizedNanos;

@@ -25,10 +25,14 @@ import java.util.concurrent.TimeUnit;
  * sends or reads. Once a holder was slow, each prompt one therefore passes a bonus turn to its
  * client's next waiter. Bonus turns may follow each other for as long as the slow holder took,
  * unless a waiter is urgent.
+ *
+ * <p>Smaller newcomers could pass a waiter for ever. Every ten seconds, the oldest waiter of at
+ * least that age thus gets a bonus turn, and passes it to the next if it is prompt (aging).
  */
 final class ReservationLane {
     private static final long PROMPT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
     private static final long BONUS_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+    private static final long AGING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
      * A waiting reservation.
@@ -63,6 +67,8 @@ final class ReservationLane {
     private final SequencedSet<Waiter> bonusTurns = new LinkedHashSet<>();
     private boolean bonusEnabled;
     private long bonusNanos;
+    private @Nullable Reservation lastAged;
+    private long lastAgedNanos;
     private boolean lastTurnWasBonus;
     private boolean lifoEnabled;
     private boolean lastTurnWasLifo;
@@ -80,6 +86,7 @@ final class ReservationLane {
         this.large = large;
         this.guaranteedBytes = guaranteedBytes;
         this.contendedUntilNanos = nowNanos;
+        this.lastAgedNanos = nowNanos;
     }
 
     @SuppressWarnings("EnumOrdinal") // The index is never stored.
@@ -108,7 +115,10 @@ final class ReservationLane {
         lifoEnabled = !waiters.isEmpty();
     }
 
-    void onReleased(ClientMemory client, long heldNanos) {
+    void onReleased(Reservation holder, long nowNanos) {
+        ClientMemory client = holder.client;
+        long heldNanos = nowNanos - holder.resizedNanos;
+        age(holder.equals(lastAged) && heldNanos <= PROMPT_NANOS_MAX, nowNanos);
         if (heldNanos > PROMPT_NANOS_MAX) {
             bonusEnabled = !waiters.isEmpty();
             bonusNanos = Math.min(heldNanos, BONUS_NANOS_MAX);
@@ -119,6 +129,17 @@ final class ReservationLane {
                             each.reservation().client.equals(client) && !bonusTurns.contains(each))
                     .findFirst()
                     .ifPresent(bonusTurns::add);
+        }
+    }
+
+    private void age(boolean passedOn, long nowNanos) {
+        if (!waiters.isEmpty()
+                && (passedOn || nowNanos - lastAgedNanos >= AGING_NANOS)
+                && nowNanos - waitersByArrival.first().reservation().waitStartNanos
+                        >= AGING_NANOS) {
+            bonusTurns.addFirst(waitersByArrival.first());
+            lastAged = waitersByArrival.first().reservation();
+            lastAgedNanos = nowNanos;
         }
     }
 

@@ -94,6 +94,26 @@ final class MemoryAccountTest {
     }
 
     @Test
+    void smallerStalledUploadsThatKeepArrivingDoNotStarveLargeOnes() {
+        Reservation holder = hold(UPLOADS, 2 * MIB);
+        fill(UPLOADS, 2 * MIB);
+        empty(UPLOADS).forceResize(account.freeBytes(UPLOADS) - MIB / 2);
+        Reservation first = await(account.newClient(), 2 * MIB, "large");
+        var _ = await(account.newClient(), 2 * MIB, "large");
+        List<Reservation> stalled = new ArrayList<>();
+        for (int stall = 0; stall < 4; stall++) {
+            for (int i = 0; i < 100; i++) {
+                stalled.add(await(account.newClient(), 3 * MIB / 2, "stalled"));
+            }
+            nowNanos += 3_000_000_000L;
+            stalled.stream().filter(each -> each.bytes() > 0).findAny().orElse(holder).close();
+        }
+        first.close();
+
+        assertThat(granted).containsExactly("stalled", "stalled", "stalled", "large", "large");
+    }
+
+    @Test
     void burstLeavesRoomForWhatCannotWait() {
         fill(RESPONSES, MIB);
         fill(UPLOADS, MIB);
