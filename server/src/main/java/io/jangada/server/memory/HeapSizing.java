@@ -3,6 +3,7 @@ package io.jangada.server.memory;
 import com.sun.management.OperatingSystemMXBean;
 
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.List;
 
 /** What the launcher has told this JVM about its memory. */
@@ -32,10 +33,14 @@ public final class HeapSizing {
 
     /** Returns the JVM options for a heap that the member may change, as the launcher has them. */
     public static List<String> options(long budgetBytes, long heapBytes) {
-        return List.of(
-                "-Xms" + MemoryBudget.heapShare(budgetBytes) / MIB + "m",
-                "-Xmx" + heapBytes / MIB + "m",
-                "-D" + HEAP_PROPERTY + "=" + heapBytes);
+        List<String> options = new ArrayList<>();
+        options.add("-Xms" + MemoryBudget.heapShare(budgetBytes) / MIB + "m");
+        options.add("-Xmx" + heapBytes / MIB + "m");
+        options.add("-D" + HEAP_PROPERTY + "=" + heapBytes);
+        if (budgetBytes < 320 * MIB) { // It has no room for C2's profiles, arenas and code.
+            options.add("-XX:TieredStopAtLevel=1");
+        }
+        return options;
     }
 
     /** Returns the container's limit, or else the host's memory. */
