@@ -15,20 +15,11 @@ import java.util.Arrays;
 import java.util.function.Function;
 
 /** The reads of an engine, either from anywhere or only from memory. */
-final class RocksDbReader implements EngineReader {
-
-    private final NativeDatabase database;
-    private final ReadOptions options;
-    private final Function<RocksDBException, EngineException> onError;
-
-    RocksDbReader(
-            NativeDatabase database,
-            ReadOptions options,
-            Function<RocksDBException, EngineException> onError) {
-        this.database = database;
-        this.options = options;
-        this.onError = onError;
-    }
+record RocksDbReader(
+        NativeDatabase database,
+        ReadOptions options,
+        Function<RocksDBException, EngineException> onError)
+        implements EngineReader {
 
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {

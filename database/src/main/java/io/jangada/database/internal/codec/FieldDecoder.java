@@ -13,21 +13,10 @@ import java.util.function.Supplier;
 /**
  * Reads the varints and byte strings of a command or snapshot record. It accepts only what {@link
  * FieldEncoder} writes, and allocates at most a small multiple of the input size.
+ *
+ * @param errorFactory creates the exception to throw from a description of the error
  */
-public final class FieldDecoder {
-
-    private final ByteBuffer source;
-    private final Function<String, RuntimeException> errorFactory;
-
-    /**
-     * Starts reading {@code source}.
-     *
-     * @param errorFactory creates the exception to throw from a description of the error
-     */
-    public FieldDecoder(ByteBuffer source, Function<String, RuntimeException> errorFactory) {
-        this.source = source;
-        this.errorFactory = errorFactory;
-    }
+public record FieldDecoder(ByteBuffer source, Function<String, RuntimeException> errorFactory) {
 
     public int oneByte() {
         if (!source.hasRemaining()) {

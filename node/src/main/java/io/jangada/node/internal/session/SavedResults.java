@@ -12,18 +12,10 @@ import java.nio.ByteBuffer;
  * restart they rebuild the session table, because those requests must not run again. Each is the
  * length of the summary (1 byte), the summary, whether there is a response (1 byte), and the
  * response. Owned by the apply thread.
+ *
+ * @param storedIndex the last index that the machine held when it was opened
  */
-public final class SavedResults {
-    private final DurableStateMachine<?> machine;
-    private final long storedIndex;
-
-    /**
-     * @param storedIndex the last index that the machine held when it was opened
-     */
-    public SavedResults(DurableStateMachine<?> machine, long storedIndex) {
-        this.machine = machine;
-        this.storedIndex = storedIndex;
-    }
+public record SavedResults(DurableStateMachine<?> machine, long storedIndex) {
 
     /** Whether the machine ran the request at {@code index} before this start. */
     boolean wasExecuted(long index) {
