@@ -126,6 +126,16 @@ public final class ResultBudget {
     }
 
     /**
+     * Lets a store on disk count and skip keys with its index although {@code scannedMax} is
+     * limited, at the current revision and at one other. Only the live keys that a range then
+     * visits count as scanned. Returns this budget.
+     */
+    public ResultBudget exemptIndexedKeys() {
+        meter.exemptIndexedKeys();
+        return this;
+    }
+
+    /**
      * Returns the size of a result: the key, the value and 256 bytes for each pair in it. The quota
      * counts a stored version in the same way.
      */

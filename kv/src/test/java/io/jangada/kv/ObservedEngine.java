@@ -30,6 +30,12 @@ final class ObservedEngine implements StorageEngine {
     long largestBatchBytes;
     long largestScanBytes;
 
+    /** The records that gets have asked for and scans have visited. */
+    long recordsRead;
+
+    /** Runs after each scan, where another thread could. */
+    Runnable afterScan = () -> {};
+
     /** The number of writes that succeed before each further one fails. */
     int writesLeft = Integer.MAX_VALUE;
 
@@ -67,6 +73,7 @@ final class ObservedEngine implements StorageEngine {
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
         calls.add("get " + table);
+        recordsRead++;
         return engine.get(table, key);
     }
 
@@ -79,10 +86,12 @@ final class ObservedEngine implements StorageEngine {
                 from,
                 to,
                 (key, value) -> {
+                    recordsRead++;
                     bytes[0] += key.length + value.length;
                     return visitor.visit(key, value);
                 });
         largestScanBytes = Math.max(largestScanBytes, bytes[0]);
+        afterScan.run();
     }
 
     @Override

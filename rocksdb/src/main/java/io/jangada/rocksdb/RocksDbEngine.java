@@ -154,6 +154,11 @@ final class RocksDbEngine implements StorageEngine {
     }
 
     @Override
+    public List<byte @Nullable []> firstOfEach(Table table, List<byte[]> from, List<byte[]> to) {
+        return reader.firstOfEach(table, from, to);
+    }
+
+    @Override
     public EngineReader cached() {
         return cachedReader;
     }

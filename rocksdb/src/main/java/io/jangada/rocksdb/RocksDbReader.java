@@ -11,7 +11,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Function;
 
 /** The reads of an engine, either from anywhere or only from memory. */
@@ -20,6 +22,9 @@ record RocksDbReader(
         ReadOptions options,
         Function<RocksDBException, EngineException> onError)
         implements EngineReader {
+
+    /** A seek without a bound gives up after this many deleted records. */
+    private static final int SKIPPED_RECORDS_MAX = 16;
 
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
@@ -65,6 +70,35 @@ record RocksDbReader(
                 }
             }
             records.status(); // an error also ends the iteration
+        }
+    }
+
+    @Override
+    public List<byte @Nullable []> firstOfEach(Table table, List<byte[]> from, List<byte[]> to) {
+        List<byte @Nullable []> values = new ArrayList<>(from.size());
+        database.acquire();
+        try (ReadOptions limited = new ReadOptions(options);
+                RocksIterator records =
+                        database.db.newIterator(
+                                database.family(table),
+                                limited.setMaxSkippableInternalKeys(SKIPPED_RECORDS_MAX))) {
+            for (int i = 0; i < from.size(); i++) {
+                records.seek(from.get(i));
+                if (records.isValid()) {
+                    values.add(
+                            Arrays.compareUnsigned(records.key(), to.get(i)) < 0
+                                    ? records.value()
+                                    : null);
+                } else {
+                    // A scan of this range alone tells an error in it from one beyond it.
+                    values.addAll(
+                            EngineReader.super.firstOfEach(
+                                    table, from.subList(i, i + 1), to.subList(i, i + 1)));
+                }
+            }
+            return values;
+        } finally {
+            database.release();
         }
     }
 

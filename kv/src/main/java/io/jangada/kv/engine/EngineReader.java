@@ -2,6 +2,9 @@ package io.jangada.kv.engine;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * Reads an engine. Any thread may call it. Keys are ordered by unsigned bytes. The caller must not
  * modify an array that it receives. Every method throws {@link EngineException} if it fails.
@@ -20,6 +23,26 @@ public interface EngineReader {
      * @param to null for the end of the table
      */
     void scan(Table table, byte[] from, byte @Nullable [] to, Visitor visitor);
+
+    /**
+     * For each position of the two lists, returns the value of the first record that {@link #scan}
+     * would visit, or null if there is none. An engine may do that with one iterator.
+     */
+    default List<byte @Nullable []> firstOfEach(Table table, List<byte[]> from, List<byte[]> to) {
+        List<byte @Nullable []> values = new ArrayList<>(from.size());
+        for (int i = 0; i < from.size(); i++) {
+            values.add(null);
+            scan(
+                    table,
+                    from.get(i),
+                    to.get(i),
+                    (key, value) -> {
+                        values.set(values.size() - 1, value);
+                        return false;
+                    });
+        }
+        return values;
+    }
 
     /** Receives the records of a scan. */
     @FunctionalInterface

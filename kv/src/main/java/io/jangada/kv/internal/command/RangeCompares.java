@@ -7,7 +7,6 @@ import io.jangada.kv.Operation;
 import io.jangada.kv.Txn;
 import io.jangada.kv.internal.mvcc.KeyInterval;
 import io.jangada.kv.internal.mvcc.KeyVersion;
-import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.mvcc.RevisionView;
 
 import java.util.ArrayList;
@@ -130,12 +129,8 @@ final class RangeCompares implements Predicate<Compare> {
         TreeSet<Integer> matched = new TreeSet<>();
         int min = Integer.MAX_VALUE;
         int max = -1;
-        for (KeyVersions history :
-                view.versions().in(new KeyInterval(start, bounds.higher(start)))) {
-            KeyVersion kv = view.liveVersion(history);
-            if (kv == null) {
-                continue;
-            }
+        for (KeyVersion kv :
+                view.live(new KeyInterval(start, bounds.higher(start)), Long.MAX_VALUE)) {
             int rank = rank(target, target == Compare.Target.VALUE ? view.versions().load(kv) : kv);
             min = Math.min(min, rank);
             max = Math.max(max, rank);

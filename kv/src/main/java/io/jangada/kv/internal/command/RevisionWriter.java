@@ -94,7 +94,7 @@ final class RevisionWriter {
             versions.in(delete.span()).forEach(deleteKey);
         } else {
             for (KeyInterval part : deletedRanges.add(KeyInterval.of(delete.span()))) {
-                versions.in(part).forEach(deleteKey);
+                versions.forEachLive(part, currentRevision, deleteKey);
             }
         }
         return new Result.DeleteResult(

@@ -3,6 +3,7 @@ package io.jangada.kv.internal.disk;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.engine.Table;
+import io.jangada.kv.internal.index.CountedIndex;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.RecordInput;
@@ -25,6 +26,7 @@ final class EngineGarbageCollector {
     private final EngineVersionReader reader;
     private final WriteBuffer buffer;
     private final HeadCache cache;
+    private final CountedIndex index;
 
     /** The highest floor for which nothing is left to do. */
     private long finishedFloor;
@@ -44,10 +46,15 @@ final class EngineGarbageCollector {
     private long cursorFloor;
 
     EngineGarbageCollector(
-            EngineVersionReader reader, WriteBuffer buffer, HeadCache cache, RecordInput progress) {
+            EngineVersionReader reader,
+            WriteBuffer buffer,
+            HeadCache cache,
+            CountedIndex index,
+            RecordInput progress) {
         this.reader = reader;
         this.buffer = buffer;
         this.cache = cache;
+        this.index = index;
         finishedFloor = progress.getZigZag();
         unfinished = new Position(progress.getVarint(), progress.getVarint());
         unvisited = new Position(progress.getVarint(), progress.getVarint());
@@ -151,6 +158,7 @@ final class EngineGarbageCollector {
         if (version.isTombstone() && belowFloor) {
             delete(version);
             if (reader.readHead(version).id() == version.id()) {
+                index.onCollect(version.key(), version.modRevision());
                 buffer.delete(Table.KEYS, Records.headKey(version.key()));
                 cache.update(version.key(), null);
             }

@@ -23,8 +23,12 @@ public record EngineMemory(long cacheBytes) {
         return writeBufferBytes() / 8;
     }
 
+    long indexBytes() {
+        return cacheBytes / 8;
+    }
+
     long headCacheBytes() {
-        return cacheBytes - writeBufferBytes();
+        return cacheBytes - writeBufferBytes() - indexBytes();
     }
 
     /** What one cursor reads at once; it always reads one record. */

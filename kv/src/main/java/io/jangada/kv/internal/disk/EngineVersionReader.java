@@ -7,6 +7,7 @@ import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.internal.mvcc.ChangeCursor;
+import io.jangada.kv.internal.mvcc.KeyCounter;
 import io.jangada.kv.internal.mvcc.KeyInterval;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.mvcc.KeyVersions;
@@ -23,7 +24,9 @@ import io.jangada.kv.internal.record.StoredVersion;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Reads versions from an engine, through the write buffer and the cache of newest versions. */
 public final class EngineVersionReader implements VersionReader {
@@ -90,15 +93,57 @@ public final class EngineVersionReader implements VersionReader {
         if (interval.isEmpty()) {
             return List.of();
         }
-        Key end = interval.end();
-        byte[] from = Records.headKey(interval.start());
-        byte[] to = end == null ? Records.HEADS_END : Records.headKey(end);
-        return () -> cursor(Table.KEYS, from, to).map(this::history);
+        return () -> heads(interval).map(record -> new StoredHistory(this, head(record)));
     }
 
-    private StoredHistory history(RecordCursor.Entry head) {
-        return new StoredHistory(
-                this, records.version(Records.keyOfHead(head.key()), head.value()));
+    RecordCursor heads(KeyInterval interval) {
+        Key end = interval.end();
+        return cursor(
+                Table.KEYS,
+                Records.headKey(interval.start()),
+                end == null ? Records.HEADS_END : Records.headKey(end));
+    }
+
+    StoredVersion head(RecordCursor.Entry record) {
+        return records.version(Records.keyOfHead(record.key()), record.value());
+    }
+
+    @Override
+    public Iterable<StoredVersion> live(KeyInterval interval, long revision, long wanted) {
+        return () -> new IndexedKeys(storage, this, revision).live(interval, wanted);
+    }
+
+    @Override
+    public void forEachLive(KeyInterval interval, long revision, Consumer<KeyVersions> action) {
+        live(interval, revision, Long.MAX_VALUE)
+                .forEach(head -> action.accept(new StoredHistory(this, head)));
+    }
+
+    @Override
+    public KeyCounter counter(long revision) {
+        return new IndexedKeys(storage, this, revision);
+    }
+
+    /** For each head, which must be newer, the first version that was replaced after a revision. */
+    List<StoredVersion> firstReplacedAfter(List<StoredVersion> heads, long revision) {
+        if (heads.isEmpty()) {
+            return List.of();
+        }
+        List<byte[]> from = new ArrayList<>(heads.size());
+        List<byte[]> to = new ArrayList<>(heads.size());
+        for (StoredVersion head : heads) {
+            from.add(Records.historyKey(head.key(), revision + 1, 0));
+            to.add(Records.historyKey(head.key(), head.modRevision(), head.id() + 1));
+        }
+        List<StoredVersion> versions = new ArrayList<>(heads.size());
+        for (byte[] record : engine.firstOfEach(Table.KEYS, from, to)) {
+            StoredVersion head = heads.get(versions.size());
+            if (record == null) {
+                throw missing("a version before revision " + head.modRevision());
+            }
+            versions.add(records.version(head.key(), record));
+        }
+        return versions;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.internal.index.CountedIndex;
 import io.jangada.kv.internal.lease.SortedLeases;
 import io.jangada.kv.internal.mvcc.KeyVersions;
 import io.jangada.kv.internal.mvcc.PinRegistry;
@@ -52,6 +53,7 @@ public final class EngineVersionStorage implements VersionStorage {
     private final EngineReader buffered;
     private final VersionRecords versionRecords;
     private final HeadCache cache;
+    private final CountedIndex index;
     private final EngineVersionReader reader;
     private final EngineVersionReader cachedReader;
     private final EngineGarbageCollector collector;
@@ -93,6 +95,7 @@ public final class EngineVersionStorage implements VersionStorage {
         buffer = new WriteBuffer(engine, memory.writeBufferBytes());
         buffered = buffer.over(engine);
         versionRecords = new VersionRecords(buffer);
+        index = new CountedIndex(memory.indexBytes());
         cache = new HeadCache(memory.headCacheBytes());
         reader = new EngineVersionReader(this, buffered, records, cache, null);
         cachedReader =
@@ -109,6 +112,7 @@ public final class EngineVersionStorage implements VersionStorage {
                         reader,
                         buffer,
                         cache,
+                        index,
                         corruption.input(progress, "the garbage collection record"));
         reclaimer = new SpaceReclaimer(engine, buffer, collector);
         committed = commit.state();
@@ -180,6 +184,10 @@ public final class EngineVersionStorage implements VersionStorage {
     public @Nullable EngineException failure() {
         EngineException failure = engine.failure();
         return failure == null ? corruption.found() : failure;
+    }
+
+    CountedIndex index() {
+        return index;
     }
 
     long completedRevision() {
@@ -259,6 +267,9 @@ public final class EngineVersionStorage implements VersionStorage {
             throw corruption.missing("a key that is attached to a lease");
         }
         StoredVersion replaced = history == null ? null : (StoredVersion) history.newest();
+        if (pair.isTombstone() != (replaced == null || replaced.isTombstone())) {
+            index.add(pair.key(), pair.isTombstone() ? -1 : 1, pair.modRevision());
+        }
         StoredVersion version = versionRecords.write(replaced, pair, nextId++);
         // A large delete would otherwise fill the cache with tombstones.
         cache.update(pair.key(), pair.isTombstone() ? null : version);
@@ -301,7 +312,7 @@ public final class EngineVersionStorage implements VersionStorage {
         }
         return () ->
                 reader.cursor(Table.KEYS, Records.leasedKey(id, from), Records.leasedKeysEnd(id))
-                        .startWithOne()
+                        .startWith(1)
                         .map(record -> Records.keyOfLeased(record.key()));
     }
 

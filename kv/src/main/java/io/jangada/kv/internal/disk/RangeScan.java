@@ -31,6 +31,15 @@ record RangeScan(Range range, Position end) {
         if (after != null) {
             keys = new KeyInterval(after.successor(), keys.end());
         }
+        if (end.isSummary()) {
+            for (StoredVersion version : reader.live(keys, end.revision() - 1, Long.MAX_VALUE)) {
+                if (Ranges.admits(range.filter(), version) && !visitor.test(version)) {
+                    return;
+                }
+            }
+            return;
+        }
+        // The index has no counts for the middle of a revision.
         for (StoredHistory history : reader.in(keys)) {
             StoredVersion version = history.before(end);
             if (version != null

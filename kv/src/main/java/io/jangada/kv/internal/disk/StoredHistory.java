@@ -34,7 +34,7 @@ record StoredHistory(EngineVersionReader reader, StoredVersion newest) implement
         if (!newest.hasPrevious()) {
             return null;
         }
-        StoredVersion first = next(replacedFrom(end).startWithOne());
+        StoredVersion first = next(replacedFrom(end).startWith(1));
         return isBefore(first, end) ? first : null;
     }
 

@@ -50,7 +50,7 @@ public final class ValueScanner {
                 ascendingGets < ASCENDING_GETS_MIN
                         ? null
                         : reader.cursor(Table.VALUES, Records.valueKey(lastId + 1), null)
-                                .startWithOne();
+                                .startWith(1);
         return reader.load(version); // This also reports a value that is missing or corrupt.
     }
 

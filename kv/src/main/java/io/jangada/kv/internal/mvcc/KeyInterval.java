@@ -28,4 +28,11 @@ public record KeyInterval(Key start, @Nullable Key end) {
     public boolean reaches(Key key) {
         return end == null || end.compareTo(key) >= 0;
     }
+
+    /** The keys that are in both intervals, which may be none. */
+    public KeyInterval intersection(KeyInterval other) {
+        return new KeyInterval(
+                start.compareTo(other.start) >= 0 ? start : other.start,
+                end != null && other.reaches(end) ? end : other.end);
+    }
 }

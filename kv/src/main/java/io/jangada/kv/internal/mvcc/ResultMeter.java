@@ -34,6 +34,10 @@ public final class ResultMeter {
     private long keysInPasses;
     private boolean forCommand;
     private boolean exceedsOnCorruption;
+    private boolean exemptsIndexedKeys;
+
+    /** The one given revision that ranges may read through the index; 0 until the first does. */
+    private long indexedRevision;
 
     /** The pins of what the result has left on disk. */
     private final List<RevisionPin> pins = new ArrayList<>(0);
@@ -70,6 +74,25 @@ public final class ResultMeter {
 
     public void exceedOnCorruption() {
         exceedsOnCorruption = true;
+    }
+
+    public void exemptIndexedKeys() {
+        exemptsIndexedKeys = true;
+    }
+
+    /**
+     * Returns whether a range may leave keys to the index, which do not count as scanned. The index
+     * may need a pass over the store for each older revision, so a limited budget allows one.
+     *
+     * @param revision as in the range
+     */
+    boolean tryUseIndex(long revision) {
+        if (indexedRevision == 0 && revision > 0) {
+            indexedRevision = revision;
+        }
+        return !exceeded
+                && (scannedMax == Long.MAX_VALUE
+                        || (exemptsIndexedKeys && (revision <= 0 || revision == indexedRevision)));
     }
 
     public boolean isExceeded() {

@@ -16,9 +16,6 @@ import java.util.List;
 /** Executes range reads and compares at one revision, which the caller must have pinned. */
 public record RevisionView(VersionReader versions, long revision) {
 
-    /** A sorted range with a limit sorts and cuts its candidates when it has this many extra. */
-    private static final int SORT_BATCH = 1024;
-
     /**
      * Reads a range at this view's revision and reports {@code current} as the store's revision.
      * The result is empty if {@code budget} is exceeded.
@@ -31,43 +28,17 @@ public record RevisionView(VersionReader versions, long revision) {
      * For a range in a write: keys that are garbage at {@code compacted} do not count as scanned.
      */
     public Result.RangeResult range(Range range, long current, long compacted, ResultMeter budget) {
-        int limit = Ranges.keysMax(range);
-        boolean byKey = range.sort().isByKey();
-        PairCollector kvs = versions.collector(budget, range, revision);
-        long count = 0;
-        long matches = 0;
-        for (KeyVersions history : versions.in(range.span())) {
-            KeyVersion kv = liveVersion(history);
-            // Members collect garbage at different times, and must reach the same result.
-            if ((kv != null || history.isRetained(compacted)) && !budget.tryScan()) {
-                break;
-            }
-            if (kv == null) {
-                continue;
-            }
-            count++;
-            if (range.countOnly() || !Ranges.admits(range.filter(), kv)) {
-                continue;
-            }
-            matches++;
-            if (!byKey) {
-                budget.requireRoomFor(Math.min(matches, limit));
-                kvs.addCandidate(kv);
-                if (kvs.size() >= 2L * limit + SORT_BATCH) {
-                    kvs.sortAndLimit(range.sort(), limit);
-                }
-            } else if (matches <= limit && budget.tryAdd(kv, range.keysOnly())) {
-                kvs.add(kv);
-            }
+        RangeSelection selection = new RangeSelection(this, range, budget);
+        KeyCounter counter =
+                range.span().isSingleKey() || !budget.tryUseIndex(range.revision())
+                        ? null
+                        : versions.counter(revision);
+        if (counter != null) {
+            selection.select(counter);
+        } else if (!budget.isExceeded()) {
+            selection.walk(compacted);
         }
-        if (!byKey && !budget.isExceeded()) {
-            kvs.sortAndLimit(range.sort(), limit);
-            kvs.countCandidates();
-        }
-        if (budget.isExceeded()) {
-            return new Result.RangeResult(current, List.of(), false, 0);
-        }
-        return new Result.RangeResult(current, kvs.finish(revision), matches > limit, count);
+        return selection.result(current);
     }
 
     /**
@@ -77,11 +48,7 @@ public record RevisionView(VersionReader versions, long revision) {
     public Page page(Span span, long limit, long bytesMax, boolean keysOnly) {
         List<KeyValue> kvs = new ArrayList<>();
         long bytes = 0;
-        for (KeyVersions history : versions.in(span)) {
-            KeyVersion kv = liveVersion(history);
-            if (kv == null) {
-                continue;
-            }
+        for (KeyVersion kv : live(span, Math.max(limit, limit + 1))) {
             if (kvs.size() == limit || bytes >= bytesMax) {
                 return new Page(List.copyOf(kvs), kv.key());
             }
@@ -95,11 +62,7 @@ public record RevisionView(VersionReader versions, long revision) {
     /** Whether a compare is true. */
     public boolean evaluate(Compare compare) {
         boolean any = false;
-        for (KeyVersions history : versions.in(compare.span())) {
-            KeyVersion kv = liveVersion(history);
-            if (kv == null) {
-                continue;
-            }
+        for (KeyVersion kv : live(compare.span(), Long.MAX_VALUE)) {
             any = true;
             if (!evaluate(compare, kv)) {
                 return false;
@@ -108,7 +71,21 @@ public record RevisionView(VersionReader versions, long revision) {
         return any || evaluateOnMissingKey(compare);
     }
 
-    public @Nullable KeyVersion liveVersion(KeyVersions history) {
+    /** The live versions in key order. The caller expects to need {@code wanted} of them. */
+    public Iterable<? extends KeyVersion> live(KeyInterval keys, long wanted) {
+        return versions.live(keys, revision, wanted);
+    }
+
+    private Iterable<? extends KeyVersion> live(Span span, long wanted) {
+        if (!span.isSingleKey()) {
+            return live(KeyInterval.of(span), wanted);
+        }
+        KeyVersions history = versions.get(span.key());
+        KeyVersion one = history == null ? null : liveVersion(history);
+        return one == null ? List.<KeyVersion>of() : List.of(one);
+    }
+
+    @Nullable KeyVersion liveVersion(KeyVersions history) {
         KeyVersion version = history.at(revision);
         return version == null || version.isTombstone() ? null : version;
     }

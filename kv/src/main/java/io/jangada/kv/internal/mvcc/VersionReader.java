@@ -8,6 +8,8 @@ import io.jangada.kv.Span;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.StreamSupport;
 
 /**
  * Reads a {@link VersionStorage}. Any thread may use it for the revisions that it has pinned, and
@@ -27,6 +29,31 @@ public interface VersionReader {
             return one == null ? List.<KeyVersions>of() : List.of(one);
         }
         return in(KeyInterval.of(span));
+    }
+
+    /**
+     * The versions that are live at {@code revision}, in key order.
+     *
+     * @param wanted how many the caller expects to need, which only limits what is read ahead
+     */
+    default Iterable<? extends KeyVersion> live(KeyInterval interval, long revision, long wanted) {
+        Iterable<KeyVersion> live =
+                () ->
+                        StreamSupport.stream(in(interval).spliterator(), false)
+                                .map(history -> history.at(revision))
+                                .filter(version -> version != null && !version.isTombstone())
+                                .iterator();
+        return live;
+    }
+
+    /** Visits at least the keys that are live at the writer's revision, which may delete them. */
+    default void forEachLive(KeyInterval interval, long revision, Consumer<KeyVersions> action) {
+        in(interval).forEach(action);
+    }
+
+    /** Null if counting has to visit every key. */
+    default @Nullable KeyCounter counter(long revision) {
+        return null;
     }
 
     /** Returns {@code version} with its value. */

@@ -7,8 +7,10 @@ import io.jangada.kv.engine.Table;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.Function;
 
@@ -67,6 +69,16 @@ public final class RecordCursor {
         return peek() == null ? null : ahead.poll();
     }
 
+    /** Takes up to {@code countMax} records with at most one scan; none at the end of the range. */
+    public List<Entry> pollBatch(int countMax) {
+        int count = peek() == null ? 0 : Math.min(countMax, ahead.size());
+        List<Entry> batch = new ArrayList<>(count);
+        while (batch.size() < count) {
+            batch.add(ahead.remove());
+        }
+        return batch;
+    }
+
     private void scan() {
         scannedBytes = 0;
         try {
@@ -108,9 +120,9 @@ public final class RecordCursor {
         ended = false;
     }
 
-    /** Makes the first scan read one record, for a caller that may need no more. */
-    public RecordCursor startWithOne() {
-        scanRecords = 1;
+    /** Makes the first scan read as many records as the caller expects to need. */
+    public RecordCursor startWith(int records) {
+        scanRecords = records;
         return this;
     }
 

@@ -126,6 +126,26 @@ public final class WriteBuffer {
                 stored.scan(table, from, to, merge);
                 merge.visitRest();
             }
+
+            @Override
+            public List<byte @Nullable []> firstOfEach(
+                    Table table, List<byte[]> from, List<byte[]> to) {
+                var buffered = of(table);
+                List<byte @Nullable []> values =
+                        new ArrayList<>(stored.firstOfEach(table, from, to));
+                for (int i = 0; i < values.size(); i++) {
+                    byte[] first = buffered.ceilingKey(from.get(i));
+                    if (first != null && Arrays.compareUnsigned(first, to.get(i)) < 0) {
+                        values.set(
+                                i,
+                                EngineReader.super
+                                        .firstOfEach(
+                                                table, from.subList(i, i + 1), to.subList(i, i + 1))
+                                        .getFirst());
+                    }
+                }
+                return values;
+            }
         };
     }
 

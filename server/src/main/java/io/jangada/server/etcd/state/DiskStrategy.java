@@ -35,6 +35,7 @@ public enum DiskStrategy implements StoreStrategy {
                 .rescanAbove(Math.min(keys, ResultSizeLimits.UNRESERVED_KEYS))
                 .limitSortedKeys(keys)
                 .sortInPasses()
+                .exemptIndexedKeys()
                 .exceedOnCorruption();
     }
 

@@ -1,0 +1,207 @@
+package io.jangada.kv.internal.disk;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.internal.index.BlockTally;
+import io.jangada.kv.internal.index.BlockTree;
+import io.jangada.kv.internal.index.CountedIndex;
+import io.jangada.kv.internal.mvcc.KeyCounter;
+import io.jangada.kv.internal.mvcc.KeyInterval;
+import io.jangada.kv.internal.record.RecordCursor;
+import io.jangada.kv.internal.record.StoredVersion;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.function.Consumer;
+
+/** Counts and lists the live keys of one revision. It scans only what the index cannot answer. */
+final class IndexedKeys implements KeyCounter {
+    private static final int BATCH_HEADS_MAX = 256;
+
+    private final EngineVersionStorage storage;
+    private final EngineVersionReader reader;
+    private final CountedIndex index;
+    private final long revision;
+
+    /** False while the writer reads the revision that it is writing. */
+    private final boolean complete;
+
+    IndexedKeys(EngineVersionStorage storage, EngineVersionReader reader, long revision) {
+        this.storage = storage;
+        this.reader = reader;
+        this.revision = revision;
+        index = storage.index();
+        complete = revision <= storage.completedRevision();
+    }
+
+    @Override
+    public long count(KeyInterval keys) {
+        return count(index.tree(), keys);
+    }
+
+    private long count(BlockTree tree, KeyInterval keys) {
+        KeyInterval part = tree.keys().intersection(keys);
+        long known = tree.countAt(revision);
+        if (known == 0 || part.isEmpty()) {
+            return 0;
+        }
+        boolean whole = part.equals(tree.keys());
+        if (whole && known != BlockTree.UNKNOWN) {
+            return known;
+        }
+        BlockTree.Halves halves = tree.halves();
+        long count =
+                halves == null
+                        ? scanCount(tree, part)
+                        : count(halves.left(), part) + count(halves.right(), part);
+        if (whole && complete) {
+            tree.remember(revision, count);
+        }
+        return count;
+    }
+
+    private long scanCount(BlockTree block, KeyInterval part) {
+        // The writer changes nothing while it counts, so it sees all of its own revision so far.
+        BlockScan scan =
+                new BlockScan(
+                        block,
+                        part,
+                        Math.max(revision, storage.completedRevision()),
+                        BATCH_HEADS_MAX);
+        long[] count = {0};
+        while (scan.read(BATCH_HEADS_MAX, false, ignored -> count[0]++)) {}
+        return count[0];
+    }
+
+    @Override
+    public long countFromPage(KeyInterval keys, long pageKeys, Key last) {
+        KeyInterval rest = new KeyInterval(last.successor(), keys.end());
+        long known = index.recentCounts().get(keys, revision);
+        long remaining = known == BlockTree.UNKNOWN ? count(rest) : known - pageKeys;
+        if (complete) {
+            index.recentCounts().put(rest, revision, remaining);
+        }
+        return pageKeys + remaining;
+    }
+
+    @Override
+    public KeyInterval tail(KeyInterval keys, long wanted) {
+        BlockTree tree = index.tree();
+        long missing = wanted;
+        for (BlockTree.Halves halves = tree.halves(); halves != null; halves = tree.halves()) {
+            long right = count(halves.right(), keys);
+            tree = right >= missing ? halves.right() : halves.left();
+            missing -= right >= missing ? 0 : right;
+        }
+        return keys.intersection(new KeyInterval(tree.keys().start(), null));
+    }
+
+    /** The live versions in key order. The writer may delete each one that it has received. */
+    Iterator<StoredVersion> live(KeyInterval keys, long wanted) {
+        return new Iterator<>() {
+            private final ArrayDeque<StoredVersion> ready = new ArrayDeque<>();
+            private @Nullable Key nextBlockStart = keys.start();
+            private @Nullable BlockScan scan;
+            private long missing = wanted;
+
+            @Override
+            public boolean hasNext() {
+                int batch = missing > 0 ? Math.clamp(missing, 1, BATCH_HEADS_MAX) : BATCH_HEADS_MAX;
+                while (ready.isEmpty()) {
+                    if (scan == null || !scan.read(batch, true, ready::add)) {
+                        scan = nextBlock(batch);
+                        if (scan == null) {
+                            return false;
+                        }
+                    }
+                }
+                return true;
+            }
+
+            private @Nullable BlockScan nextBlock(int batch) {
+                if (nextBlockStart == null) {
+                    return null;
+                }
+                KeyInterval rest = new KeyInterval(nextBlockStart, keys.end());
+                BlockTree block = index.tree().firstOccupied(rest, revision);
+                nextBlockStart = block == null ? null : block.keys().end();
+                return block == null
+                        ? null
+                        : new BlockScan(
+                                block,
+                                block.keys().intersection(rest),
+                                storage.completedRevision(),
+                                batch);
+            }
+
+            @Override
+            public StoredVersion next() {
+                if (!hasNext()) {
+                    throw new NoSuchElementException();
+                }
+                missing--;
+                return ready.remove();
+            }
+        };
+    }
+
+    /** Reads the heads of a block, or of a part of one, and tallies them for the index. */
+    private final class BlockScan {
+        private final BlockTally tally;
+        private final RecordCursor records;
+
+        BlockScan(BlockTree block, KeyInterval part, long seenRevision, int firstBatch) {
+            tally =
+                    new BlockTally(
+                            index,
+                            block,
+                            part,
+                            complete ? revision : BlockTally.INCOMPLETE,
+                            seenRevision);
+            records = reader.heads(part).startWith(firstBatch);
+        }
+
+        /**
+         * Passes on the live keys among the next heads; returns false if no head was left.
+         *
+         * @param exact whether the caller needs each key's version at the revision, or any will do
+         */
+        boolean read(int headsMax, boolean exact, Consumer<StoredVersion> live) {
+            List<StoredVersion> heads = new ArrayList<>();
+            List<StoredVersion> replacing = new ArrayList<>();
+            for (RecordCursor.Entry record : records.pollBatch(headsMax)) {
+                StoredVersion head = reader.head(record);
+                heads.add(head);
+                if (!answers(head, exact) && head.hasPrevious()) {
+                    replacing.add(head);
+                }
+            }
+            Iterator<StoredVersion> older =
+                    reader.firstReplacedAfter(replacing, revision).iterator();
+            for (StoredVersion head : heads) {
+                StoredVersion version =
+                        answers(head, exact) || !head.hasPrevious() ? head : older.next();
+                boolean isLive = answers(version, exact) && !version.isTombstone();
+                tally.add(head, isLive);
+                if (isLive) {
+                    live.accept(version);
+                }
+            }
+            if (heads.isEmpty()) {
+                tally.finish();
+            }
+            return !heads.isEmpty();
+        }
+
+        private boolean answers(StoredVersion version, boolean exact) {
+            return (exact || version.isTombstone()
+                            ? version.modRevision()
+                            : version.createRevision())
+                    <= revision;
+        }
+    }
+}

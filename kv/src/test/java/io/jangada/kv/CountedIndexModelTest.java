@@ -1,0 +1,209 @@
+package io.jangada.kv;
+
+import static io.jangada.kv.StoreFixtures.QUOTA;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.kv.engine.WriteBatch;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+
+/** Holds counts and pages to a copy of the keys at each revision. */
+final class CountedIndexModelTest {
+    /** From an index that merges its blocks all the time, to one with blocks of several keys. */
+    private static final long[] CACHE_BYTES = {8_000, 60_000, 300_000, 1 << 20};
+
+    @Test
+    void matchesTheModel() {
+        run(0, 12);
+    }
+
+    @Test
+    @Tag("long")
+    void matchesTheModelOnManySeeds() {
+        run(12, Integer.getInteger("jangada.indexSeeds", 100));
+    }
+
+    private static void run(int from, int to) {
+        for (int seed = from; seed < to; seed++) {
+            try {
+                new Scenario(seed).run();
+            } catch (RuntimeException | AssertionError failure) {
+                throw new AssertionError("seed " + seed, failure);
+            }
+        }
+    }
+
+    private static final class Scenario {
+        private static final int KEYS = 300;
+
+        /** For each revision, the revision of each live key. */
+        private final TreeMap<Long, TreeMap<Key, Long>> model = new TreeMap<>();
+
+        private final Random random;
+        private final long cacheBytes;
+        private ObservedEngine engine = new ObservedEngine();
+        private Store store;
+
+        Scenario(int seed) {
+            random = new Random(seed);
+            cacheBytes = CACHE_BYTES[seed % CACHE_BYTES.length];
+            store = Store.open(engine, cacheBytes);
+            model.put(1L, new TreeMap<>());
+        }
+
+        void run() {
+            for (int step = 0; step < 250; step++) {
+                write();
+                maintain();
+                engine.afterScan = this::writeDuringRead;
+                listPages();
+                engine.afterScan = () -> {};
+                engine.calls.clear();
+            }
+        }
+
+        private void writeDuringRead() {
+            if (random.nextInt(25) == 0) {
+                engine.afterScan = () -> {};
+                write();
+            }
+        }
+
+        private static Key key(int number) {
+            return Key.of("k" + (1000 + number) + "-".repeat(number % 3));
+        }
+
+        private Span span(int widthMax) {
+            int start = random.nextInt(KEYS);
+            return Span.of(key(start), key(start + 1 + random.nextInt(widthMax)));
+        }
+
+        private Range range() {
+            Range range =
+                    Range.of(random.nextInt(3) == 0 ? Span.ALL : span(KEYS))
+                            .limit(1 + random.nextInt(30));
+            return switch (random.nextInt(5)) {
+                case 0 -> range.withCountOnly();
+                case 1 -> range.sort(new Range.Sort(Range.Order.DESCENDING, Range.Target.KEY));
+                case 2 -> range.filter(new Range.Filter(readableRevision(), 0, 0, 0));
+                default -> range;
+            };
+        }
+
+        private long readableRevision() {
+            long age = random.nextInt(random.nextBoolean() ? 3 : 60);
+            return Math.max(Math.max(1, store.compactRevision()), store.revision() - age);
+        }
+
+        /** Applies a transaction that reads between its writes. */
+        private void write() {
+            TreeMap<Key, Long> keys = new TreeMap<>(model.get(store.revision()));
+            List<Operation> operations = new ArrayList<>();
+            TreeMap<Integer, TreeMap<Key, Long>> readAt = new TreeMap<>();
+            for (int i = 0, count = random.nextInt(14); i < count; i++) {
+                switch (random.nextInt(14)) {
+                    case 0 -> {
+                        Span span = span(random.nextInt(10) == 0 ? KEYS : 8);
+                        keys.keySet().removeIf(span::contains);
+                        operations.add(DeleteRange.of(span));
+                    }
+                    case 1, 2 -> {
+                        long revision = random.nextInt(4) == 0 ? readableRevision() : 0;
+                        readAt.put(i, revision == 0 ? new TreeMap<>(keys) : model.get(revision));
+                        operations.add(range().at(revision));
+                    }
+                    default -> {
+                        Key key = key(random.nextInt(KEYS));
+                        keys.put(key, store.revision() + 1);
+                        operations.add(Put.of(key, Value.of("v")));
+                    }
+                }
+            }
+            var result =
+                    (Result.TxnResult)
+                            store.apply(new Txn(List.of(), operations, List.of()), QUOTA);
+            model.put(store.revision(), keys);
+            readAt.forEach((i, expected) ->
+                    check((Range) operations.get(i), result.results().get(i), expected));
+        }
+
+        private void maintain() {
+            switch (random.nextInt(80)) {
+                case 0 -> {
+                    engine.restart();
+                    store = Store.open(engine, cacheBytes);
+                }
+                case 1 -> {
+                    SnapshotContents contents = SnapshotContents.of(store);
+                    engine = new ObservedEngine();
+                    store =
+                            contents.restore(all ->
+                                    Assembly.onEngine(
+                                            engine,
+                                            cacheBytes,
+                                            all.revision(),
+                                            all.compactRevision(),
+                                            all.full()));
+                }
+                case 2, 3, 4, 5 -> store.apply(new Compact(readableRevision()), QUOTA);
+                default -> {
+                    store.commitBuffered(new WriteBatch());
+                    store.collectGarbage(random.nextInt(60));
+                }
+            }
+        }
+
+        private void listPages() {
+            Range range = range().at(readableRevision());
+            for (int page = 0; page < 4; page++) {
+                Result.RangeResult result = StoreFixtures.read(store, range);
+                check(range, result, Objects.requireNonNull(model.get(range.revision())));
+                if (result.more() && range.sort().isByKey()) {
+                    Span rest =
+                            Span.of(result.kvs().getLast().key().successor(), range.span().end());
+                    range =
+                            Range.of(rest)
+                                    .limit(range.limit())
+                                    .at(
+                                            random.nextInt(4) == 0
+                                                    ? readableRevision()
+                                                    : range.revision());
+                } else {
+                    range = range().at(range.revision());
+                }
+            }
+        }
+
+        private static void check(Range range, Result result, NavigableMap<Key, Long> keys) {
+            var ordered = range.sort().isByKey() ? keys : keys.descendingMap();
+            var inRange =
+                    ordered.entrySet().stream()
+                            .filter(each -> range.span().contains(each.getKey()))
+                            .toList();
+            var matches =
+                    inRange.stream()
+                            .filter(each ->
+                                    !range.countOnly()
+                                            && each.getValue() >= range.filter().minModRevision())
+                            .toList();
+            var actual = (Result.RangeResult) result;
+            assertThat(actual.count()).as("%s", range).isEqualTo(inRange.size());
+            assertThat(actual.more()).isEqualTo(matches.size() > range.limit());
+            assertThat(
+                            actual.kvs().stream()
+                                    .map(pair -> pair.key() + "=" + pair.modRevision())
+                                    .toList())
+                    .isEqualTo(
+                            matches.stream().limit(range.limit()).map(Object::toString).toList());
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.jangada.kv;
+
+import static io.jangada.kv.StoreFixtures.QUOTA;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.kv.engine.WriteBatch;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Counts the records that ranges read, with one and ten times the keys. */
+final class RangeCostTest {
+    /** A few blocks of the index. */
+    private static final int RECORDS_MAX = 400;
+
+    private static final Range ALL = Range.of(Span.prefix(Key.of("k")));
+
+    private final ObservedEngine engine = new ObservedEngine();
+    private final Store store = Store.open(engine, 16 << 20);
+
+    private static Key key(int number) {
+        return Key.of("k" + (100_000 + number));
+    }
+
+    private long putEach(int keys, int step) {
+        for (int i = 0; i < keys; i += step) {
+            store.apply(Put.of(key(i), Value.of("v")), QUOTA);
+        }
+        return store.revision();
+    }
+
+    private long cost(Runnable request) {
+        store.commit(new WriteBatch());
+        engine.recordsRead = 0;
+        request.run();
+        return engine.recordsRead;
+    }
+
+    private long cost(Range range, long expectedCount) {
+        return cost(() ->
+                assertThat(StoreFixtures.read(store, range).count()).isEqualTo(expectedCount));
+    }
+
+    private long costOfWrite(Command command) {
+        ResultBudget budget = new ResultBudget(1 << 20, 100, 100).exemptIndexedKeys();
+        long cost = cost(() -> store.apply(command, QUOTA, budget));
+        assertThat(budget.isExceeded()).isFalse();
+        return cost;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2_000, 20_000})
+    void onlyTheFirstCountScans(int keys) {
+        long old = putEach(keys, 1);
+        assertThat(cost(ALL.withCountOnly(), keys)).isEqualTo(keys);
+        putEach(keys, 1);
+
+        for (long revision : new long[] {0, old}) {
+            Range inner = Range.of(Span.of(key(77), key(keys - 23))).at(revision);
+            assertThat(cost(inner.withCountOnly(), keys - 100)).isLessThan(RECORDS_MAX);
+            assertThat(cost(inner.limit(10), keys - 100)).isLessThan(RECORDS_MAX);
+            assertThat(costOfWrite(StoreFixtures.txn(StoreFixtures.put("x", "v"), inner.limit(10))))
+                    .isLessThan(RECORDS_MAX);
+        }
+        Range last = ALL.sort(new Range.Sort(Range.Order.DESCENDING, Range.Target.KEY)).limit(1);
+        assertThat(cost(last, keys)).isLessThan(RECORDS_MAX);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2_000, 20_000})
+    void correctsAnOlderRevisionOnce(int keys) {
+        long old = putEach(keys, 2);
+        putEach(keys, 1);
+        cost(ALL.at(old).limit(10), keys / 2);
+
+        assertThat(cost(Range.of(Span.of(key(500), Key.of("l"))).at(old).limit(10), keys / 2 - 250))
+                .isLessThan(RECORDS_MAX);
+
+        cost(ALL.at(old + 2).withCountOnly(), keys / 2 + 1);
+        Range secondPage = Range.of(Span.of(key(18).successor(), Key.of("l"))).at(old).limit(10);
+        assertThat(cost(secondPage, keys / 2 - 10)).isLessThan(RECORDS_MAX);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2_000, 20_000})
+    void skipsDeletedKeys(int keys) {
+        putEach(keys, 1);
+        store.apply(DeleteRange.of(ALL.span()), QUOTA);
+        cost(ALL, 0);
+
+        Range owner = ALL.sort(new Range.Sort(Range.Order.ASCENDING, Range.Target.CREATE)).limit(1);
+        assertThat(costOfWrite(StoreFixtures.txn(Put.of(key(999), Value.EMPTY), owner)))
+                .isLessThan(RECORDS_MAX);
+        assertThat(cost(ALL, 1)).isLessThan(RECORDS_MAX);
+        assertThat(costOfWrite(DeleteRange.of(ALL.span()))).isLessThan(RECORDS_MAX);
+    }
+}
