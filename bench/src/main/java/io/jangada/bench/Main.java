@@ -28,6 +28,7 @@ import java.util.List;
             RestartCommand.class,
             JoinCommand.class,
             StoreCommand.class,
+            RangesCommand.class,
             CapacityCommand.class,
             MicroCommand.class
         },

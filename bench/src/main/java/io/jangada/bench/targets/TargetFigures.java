@@ -122,7 +122,7 @@ final class TargetFigures {
     static List<Figure> kubernetes(Paired<KubernetesMeasurement> load) {
         Paired<LoadMeasurement> updates = load.map(KubernetesMeasurement::updates);
         return new TargetFigures("Kubernetes-shaped, over TLS", ETCD)
-                .rate("updates/s", updates, null)
+                .rate("updates/s", updates, AT_LEAST.ratio(1.25))
                 .p99("update p99", updates, null)
                 .p50("list p50", load.map(KubernetesMeasurement::lists), null)
                 .p99("event p99", load.map(KubernetesMeasurement::events), null)

@@ -1,0 +1,149 @@
+package io.jangada.bench.scenario;
+
+import static io.jangada.bench.report.Target.Bound.AT_MOST;
+
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.load.RangeLoad;
+import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.Figure;
+import io.jangada.bench.report.Metric;
+import io.jangada.bench.report.Paired;
+import io.jangada.bench.report.Target;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Times each operation of {@link RangeLoad} on one member of each product, at two sizes. */
+public record RangeBench(
+        List<Work> rows,
+        int keys,
+        int scale,
+        int valueBytes,
+        double seconds,
+        double warmUpSeconds) {
+    private static final int EVENTS = 10_000;
+    private static final int DELETED_LOCKS = 20_000;
+    private static final Target GROWTH = AT_MOST.ratio(1.5);
+
+    @SuppressWarnings("ImmutableEnumChecker")
+    public enum Work {
+        LIST("list all in pages of 500", RangeLoad::listInPages, AT_MOST.ratio(0.5)),
+        PAGE("one page", RangeLoad::page, null),
+        PREFIX("read a prefix of 100 keys", RangeLoad::readPrefix, AT_MOST.ratio(1)),
+        COUNT("count all", RangeLoad::count, AT_MOST.ratio(0.25)),
+        KEYS_ONLY("all keys without values", RangeLoad::keysOnly, AT_MOST.ratio(0.84)),
+        CATCH_UP("a watch catches up on 10,000 events", RangeLoad::catchUp, AT_MOST.ratio(0.43)),
+        LOCK("lock and unlock among 20,000 deleted keys", RangeLoad::lock, AT_MOST.ratio(1)),
+        SWAP("1,000 watched compare-and-swaps", RangeLoad::updateWatched, AT_MOST.ratio(0.67)),
+        OLDER_PAGE("one page from before the swaps", RangeLoad::olderPage, null);
+
+        final String label;
+        final Consumer<RangeLoad> operation;
+        final @Nullable Target target;
+
+        Work(String label, Consumer<RangeLoad> operation, @Nullable Target target) {
+            this.label = label;
+            this.operation = operation;
+            this.target = target;
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    public List<Figure> run(Path directory) throws IOException, InterruptedException {
+        List<Figure> figures = new ArrayList<>();
+        try (ProcessCluster jangada =
+                        ProcessCluster.start(ServerProduct.JANGADA, directory, 1, null);
+                ProcessCluster etcd = ProcessCluster.start(ServerProduct.ETCD, directory, 1, null);
+                RangeLoad ours = new RangeLoad(jangada, valueBytes);
+                RangeLoad theirs = new RangeLoad(etcd, valueBytes)) {
+            Map<Work, Double> small = measure(keys, 2, ours, theirs, figures);
+            if (scale > 1) {
+                // One pair is enough here, where one list takes etcd minutes.
+                Map<Work, Double> large = measure(keys * scale, 1, ours, theirs, figures);
+                for (Work work : Stream.of(Work.PAGE, Work.COUNT).filter(rows::contains).toList()) {
+                    figures.add(
+                            new Figure(
+                                    "Jangada with " + scale + " times the keys",
+                                    Metric.cost(work.label, "ms"),
+                                    "itself",
+                                    List.of(large.get(work)),
+                                    List.of(small.get(work)),
+                                    GROWTH));
+                }
+            }
+        }
+        return figures;
+    }
+
+    /** Adds the figures for one size, and returns Jangada's times. */
+    private Map<Work, Double> measure(
+            int count, int pairs, RangeLoad ours, RangeLoad theirs, List<Figure> figures)
+            throws IOException, InterruptedException {
+        BenchOutput.progress("writing " + count + " keys");
+        for (RangeLoad load : List.of(ours, theirs)) {
+            load.growTo(count);
+            load.writeHistory(EVENTS, DELETED_LOCKS);
+        }
+        figures.add(
+                figure(
+                        count,
+                        "the first count, which builds the index",
+                        Paired.measure(1, ours, theirs, load -> meanMillis(load, Work.COUNT, 0)),
+                        null));
+        Map<Work, Double> times = new EnumMap<>(Work.class);
+        for (Work work : rows) {
+            meanMillis(ours, work, warmUpSeconds);
+            figures.add(
+                    figure(
+                            count,
+                            work.label,
+                            Paired.measure(
+                                    pairs, ours, theirs, load -> meanMillis(load, work, seconds)),
+                            work.target));
+            times.put(work, figures.getLast().ourMedian());
+        }
+        return times;
+    }
+
+    private static Figure figure(
+            int count, String label, Paired<Double> millis, @Nullable Target target) {
+        Figure figure =
+                new Figure(
+                        BenchOutput.format("%,d keys", count),
+                        Metric.cost(label, "ms"),
+                        "etcd",
+                        millis.ours(),
+                        millis.theirs(),
+                        target);
+        BenchOutput.progress(
+                BenchOutput.format(
+                        "%s: %.2f ms, etcd %.2f ms",
+                        label, figure.ourMedian(), figure.theirMedian()));
+        return figure;
+    }
+
+    /** Repeats an operation for {@code seconds}, and at least once. */
+    private static double meanMillis(RangeLoad load, Work work, double seconds) {
+        long startNanos = System.nanoTime();
+        long times = 0;
+        do {
+            work.operation.accept(load);
+            times++;
+        } while (System.nanoTime() - startNanos < (long) (seconds * 1e9));
+        return (System.nanoTime() - startNanos) / 1e6 / times;
+    }
+}
