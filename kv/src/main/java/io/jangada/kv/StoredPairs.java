@@ -2,6 +2,7 @@ package io.jangada.kv;
 
 import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.mvcc.RevisionPin;
+import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.mvcc.VersionReader;
 import io.jangada.kv.internal.record.StoredValue;
 import io.jangada.kv.internal.record.VersionIndex;
@@ -9,16 +10,18 @@ import io.jangada.kv.internal.record.VersionIndex;
 import org.jspecify.annotations.Nullable;
 
 import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A list of pairs that stay on disk until {@link #get} reads them, one at a time. A store returns
+ * A list of pairs that stay on disk until {@link #get} or {@link #read} loads them. A store returns
  * it where a result outgrows {@link ResultBudget#streamAbove}.
  *
- * <p>If {@link #scanBytes} is 0, the list takes about 8 to 16 bytes of heap for each pair, and only
- * {@link #get} reads the disk. Otherwise it takes constant memory and finds its pairs by
- * {@linkplain ResultBudget#rescanAbove scanning again}. Every method that takes an index may then
- * wait for the disk and throw as {@link #get} does, and is fast only if the indexes do not fall.
+ * <p>If {@link #scanBytes} is 0, the list takes about 8 to 16 bytes of heap for each pair, or up to
+ * 256 KiB if it is short, and only {@link #get} reads the disk. Otherwise it takes constant memory
+ * and finds its pairs by {@linkplain ResultBudget#rescanAbove scanning again}. Every method that
+ * takes an index may then wait for the disk and throw as {@link #get} does, and is fast only if the
+ * indexes do not fall.
  *
  * <p>The list pins its versions until it is closed, so the receiver of a result must {@link
  * #release} it. Any thread may read or close the list. It is unmodifiable.
@@ -105,6 +108,28 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
         pin.requireOpen();
         KeyVersion version = versions.version(index);
         return keysOnly ? KeyVersion.withValue(version, Value.EMPTY) : reader.load(version);
+    }
+
+    /**
+     * Reads the pair at {@code from} and as many after it as fit into {@code bytesMax} in all, as
+     * {@link #bytes} counts them. It is faster than {@link #get} for each, and throws as that does.
+     */
+    public List<KeyValue> read(int from, long bytesMax) {
+        pin.requireOpen();
+        List<KeyVersion> batch = new ArrayList<>();
+        batch.add(versions.version(from));
+        long room = bytesMax - cost(from);
+        for (int index = from + 1; room > 0 && index < size(); index++) {
+            room -= cost(index);
+            if (room >= 0) {
+                batch.add(versions.version(index));
+            }
+        }
+        return reader.loadAll(batch, keysOnly);
+    }
+
+    private long cost(int index) {
+        return SizeAccounting.OVERHEAD + keySize(index) + valueSize(index);
     }
 
     @Override

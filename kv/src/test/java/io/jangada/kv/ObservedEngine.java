@@ -30,6 +30,9 @@ final class ObservedEngine implements StorageEngine {
     long largestBatchBytes;
     long largestScanBytes;
 
+    /** The calls of {@link #getAll}. {@link #calls} has a get for each of their keys. */
+    int batches;
+
     /** The records that gets have asked for and scans have visited. */
     long recordsRead;
 
@@ -75,6 +78,12 @@ final class ObservedEngine implements StorageEngine {
         calls.add("get " + table);
         recordsRead++;
         return engine.get(table, key);
+    }
+
+    @Override
+    public List<byte @Nullable []> getAll(Table table, List<byte[]> keys) {
+        batches++;
+        return StorageEngine.super.getAll(table, keys);
     }
 
     @Override

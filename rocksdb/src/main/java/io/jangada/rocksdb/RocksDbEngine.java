@@ -149,6 +149,11 @@ final class RocksDbEngine implements StorageEngine {
     }
 
     @Override
+    public List<byte @Nullable []> getAll(Table table, List<byte[]> keys) {
+        return reader.getAll(table, keys);
+    }
+
+    @Override
     public void scan(Table table, byte[] from, byte @Nullable [] to, Visitor visitor) {
         reader.scan(table, from, to, visitor);
     }

@@ -13,7 +13,9 @@ import org.rocksdb.Slice;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /** The reads of an engine, either from anywhere or only from memory. */
@@ -26,11 +28,50 @@ record RocksDbReader(
     /** A seek without a bound gives up after this many deleted records. */
     private static final int SKIPPED_RECORDS_MAX = 16;
 
+    /**
+     * A batch pins a block for each key, and any block may also hold a value of the largest size.
+     */
+    private static final int BATCH_KEYS_MAX = 16;
+
+    private static final Semaphore BATCHES = new Semaphore(2);
+
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
         database.acquire();
         try {
             return database.db.get(database.family(table), options, key);
+        } catch (RocksDBException error) {
+            throw translate(error);
+        } finally {
+            database.release();
+        }
+    }
+
+    @Override
+    public List<byte @Nullable []> getAll(Table table, List<byte[]> keys) {
+        if (!BATCHES.tryAcquire()) {
+            return EngineReader.super.getAll(table, keys);
+        }
+        try {
+            List<byte @Nullable []> values = new ArrayList<>(keys.size());
+            while (values.size() < keys.size()) {
+                int end = Math.min(keys.size(), values.size() + BATCH_KEYS_MAX);
+                for (byte[] value : multiGet(table, keys.subList(values.size(), end))) {
+                    // RocksDB's Java binding returns null for an error too.
+                    values.add(value != null ? value : get(table, keys.get(values.size())));
+                }
+            }
+            return values;
+        } finally {
+            BATCHES.release();
+        }
+    }
+
+    private List<byte[]> multiGet(Table table, List<byte[]> keys) {
+        database.acquire();
+        try {
+            return database.db.multiGetAsList(
+                    options, Collections.nCopies(keys.size(), database.family(table)), keys);
         } catch (RocksDBException error) {
             throw translate(error);
         } finally {

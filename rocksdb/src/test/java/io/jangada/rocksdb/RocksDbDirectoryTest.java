@@ -101,6 +101,7 @@ class RocksDbDirectoryTest {
                     List.of(
                             () -> checkpoint.read(0, ByteBuffer.allocate(1)),
                             () -> engine.get(Table.KEYS, bytes("key")),
+                            () -> engine.getAll(Table.KEYS, List.of(bytes("key"))),
                             () -> contents(engine),
                             engine::verify);
             for (Runnable read : reads) {

@@ -14,6 +14,13 @@ public interface EngineReader {
     /** Returns the value of {@code key}, or null if there is none. */
     byte @Nullable [] get(Table table, byte[] key);
 
+    /** Returns what {@link #get} would for each key. An engine may fetch them together. */
+    default List<byte @Nullable []> getAll(Table table, List<byte[]> keys) {
+        List<byte @Nullable []> values = new ArrayList<>(keys.size());
+        keys.forEach(key -> values.add(get(table, key)));
+        return values;
+    }
+
     /**
      * Visits the records from {@code from} up to, but not including, {@code to} in ascending order.
      * The scan sees the writes that completed before it began, and no others. The visitor may read

@@ -46,7 +46,8 @@ final class GrpcEncoding {
                 case MessageLayout.Loaded(FieldDescriptor field, MessageLayout.Elements elements) ->
                         out.addGroups(
                                 elements.count(),
-                                (group, i) -> addElement(field, elements, i, group));
+                                (group, i) -> addElement(field, elements, i, group),
+                                (i, piece, offset) -> tryWrite(field, elements, i, piece, offset));
                 case MessageLayout.LongBytes(FieldDescriptor field, ByteString value) -> {
                     out.add(tagAndLength(field.getNumber(), value.size()));
                     out.addSlices(value, UnaryOperator.identity());
@@ -69,24 +70,16 @@ final class GrpcEncoding {
 
     private static void addElement(
             FieldDescriptor field, MessageLayout.Elements elements, int index, PieceEncoder out) {
-        int announced = elements.bytes(index);
-        Message element = elements.load(index);
-        ByteString raw =
-                field.getType() == FieldDescriptor.Type.BYTES
-                        ? ((BytesValue) element).getValue()
-                        : null;
-        int size = raw != null ? raw.size() : element.getSerializedSize();
-        // The client would misread everything after an element of another size.
-        if (size != announced) {
-            throw new IllegalStateException(
-                    "element %d has %d bytes, but %d were announced"
-                            .formatted(index, size, announced));
-        }
+        int size = elements.bytes(index);
+        Message element = load(field, elements, index, size);
         if (size <= PieceEncoder.SLICE_BYTES) {
-            out.add(encode(field, element, raw, size));
+            byte[] bytes = new byte[(int) MessageLayout.fieldBytes(field.getNumber(), size)];
+            encode(field, element, CodedOutputStream.newInstance(bytes));
+            out.add(bytes);
             return;
         }
         out.add(tagAndLength(field.getNumber(), size));
+        ByteString raw = raw(field, element);
         if (raw != null) {
             out.addSlices(raw, UnaryOperator.identity());
         } else {
@@ -94,11 +87,47 @@ final class GrpcEncoding {
         }
     }
 
-    private static byte[] encode(
-            FieldDescriptor field, Message element, @Nullable ByteString raw, int size) {
-        byte[] bytes = new byte[(int) MessageLayout.fieldBytes(field.getNumber(), size)];
+    private static int tryWrite(
+            FieldDescriptor field,
+            MessageLayout.Elements elements,
+            int index,
+            byte[] piece,
+            int offset) {
+        int size = elements.bytes(index);
+        long length = MessageLayout.fieldBytes(field.getNumber(), size);
+        if (length > piece.length - offset) {
+            return 0;
+        }
+        encode(
+                field,
+                load(field, elements, index, size),
+                CodedOutputStream.newInstance(piece, offset, (int) length));
+        return (int) length;
+    }
+
+    private static Message load(
+            FieldDescriptor field, MessageLayout.Elements elements, int index, int announced) {
+        Message element = elements.load(index);
+        ByteString raw = raw(field, element);
+        int size = raw != null ? raw.size() : element.getSerializedSize();
+        // The client would misread everything after an element of another size.
+        if (size != announced) {
+            throw new IllegalStateException(
+                    "element %d has %d bytes, but %d were announced"
+                            .formatted(index, size, announced));
+        }
+        return element;
+    }
+
+    private static @Nullable ByteString raw(FieldDescriptor field, Message element) {
+        return field.getType() == FieldDescriptor.Type.BYTES
+                ? ((BytesValue) element).getValue()
+                : null;
+    }
+
+    private static void encode(FieldDescriptor field, Message element, CodedOutputStream out) {
+        ByteString raw = raw(field, element);
         try {
-            CodedOutputStream out = CodedOutputStream.newInstance(bytes);
             if (raw != null) {
                 out.writeBytes(field.getNumber(), raw);
             } else {
@@ -107,6 +136,5 @@ final class GrpcEncoding {
         } catch (IOException impossible) {
             throw new UncheckedIOException("a field is longer than its computed size", impossible);
         }
-        return bytes;
     }
 }

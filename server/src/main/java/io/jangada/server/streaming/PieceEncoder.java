@@ -28,7 +28,14 @@ final class PieceEncoder {
 
     private record ByteArrays(int count, IntFunction<byte[]> arrays) implements Segment {}
 
-    private record Groups(int count, ObjIntConsumer<PieceEncoder> groups) implements Segment {}
+    private record Groups(int count, ObjIntConsumer<PieceEncoder> groups, InPlace inPlace)
+            implements Segment {}
+
+    /** Encodes a group straight into a piece, which saves a copy. */
+    interface InPlace {
+        /** Returns the number of bytes written; 0 if the group does not fit. */
+        int tryWrite(int index, byte[] piece, int offset);
+    }
 
     private final Queue<Segment> segments = new ArrayDeque<>();
     private int indexInSegment;
@@ -61,7 +68,11 @@ final class PieceEncoder {
      * given encoder.
      */
     void addGroups(int count, ObjIntConsumer<PieceEncoder> groups) {
-        segments.add(new Groups(count, groups));
+        addGroups(count, groups, (_, _, _) -> 0);
+    }
+
+    void addGroups(int count, ObjIntConsumer<PieceEncoder> groups, InPlace inPlace) {
+        segments.add(new Groups(count, groups, inPlace));
     }
 
     /** Adds the encoding of each slice of {@code value}, which is not empty. */
@@ -95,6 +106,11 @@ final class PieceEncoder {
         int filled = 0;
         while (filled < bytes && hasNext()) {
             if (offset == current.length) {
+                int written = writeInPlace(piece, filled);
+                if (written > 0) {
+                    filled += written;
+                    continue;
+                }
                 current = nextArray();
                 offset = 0;
             }
@@ -104,6 +120,19 @@ final class PieceEncoder {
             filled += length;
         }
         return filled == bytes ? piece : Arrays.copyOf(piece, filled);
+    }
+
+    private int writeInPlace(byte[] piece, int filled) {
+        if (groupUnloaded
+                || (group != null && group.hasNext())
+                || !(segments.peek() instanceof Groups next)) {
+            return 0;
+        }
+        int written = next.inPlace().tryWrite(indexInSegment, piece, filled);
+        if (written > 0) {
+            advance();
+        }
+        return written;
     }
 
     private byte[] nextArray() {

@@ -25,6 +25,7 @@ import io.jangada.kv.internal.record.StoredVersion;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -156,6 +157,38 @@ public final class EngineVersionReader implements VersionReader {
     }
 
     @Override
+    public List<KeyValue> loadAll(List<? extends KeyVersion> versions, boolean keysOnly) {
+        if (keysOnly || versions.size() < 2) {
+            return VersionReader.super.loadAll(versions, keysOnly);
+        }
+        KeyValue[] pairs = new KeyValue[versions.size()];
+        List<byte[]> keys = new ArrayList<>(pairs.length);
+        for (int i = 0; i < pairs.length; i++) {
+            StoredVersion version = (StoredVersion) versions.get(i);
+            Value known = version.value() != null ? version.value() : cachedValue(version);
+            if (known != null) {
+                pairs[i] = KeyVersion.withValue(version, known);
+            } else {
+                keys.add(Records.valueKey(version.id()));
+            }
+        }
+        Iterator<byte @Nullable []> values = engine.getAll(Table.VALUES, keys).iterator();
+        for (int i = 0; i < pairs.length; i++) {
+            if (pairs[i] == null) {
+                StoredVersion version = (StoredVersion) versions.get(i);
+                pairs[i] = KeyVersion.withValue(version, checkedValue(version, values.next()));
+            }
+        }
+        return List.of(pairs);
+    }
+
+    private @Nullable Value cachedValue(StoredVersion version) {
+        StoredVersion head =
+                HeadCache.head(cache.entry(cache.slotOf(version.key())), version.key());
+        return head != null && head.id() == version.id() ? head.value() : null;
+    }
+
+    @Override
     public KeyValue loadReplaced(KeyVersion version, ResultMeter budget) {
         StoredVersion stored = (StoredVersion) version;
         if (!budget.isStreaming() || stored.isInline()) {
@@ -177,7 +210,15 @@ public final class EngineVersionReader implements VersionReader {
         if (cached != null) {
             return cached;
         }
-        byte[] record = engine.get(Table.VALUES, Records.valueKey(version.id()));
+        Value value =
+                checkedValue(version, engine.get(Table.VALUES, Records.valueKey(version.id())));
+        if (isCachedHead && cache.fits(version.with(value))) {
+            cache.fill(slot, seen, version.with(value));
+        }
+        return value;
+    }
+
+    private Value checkedValue(StoredVersion version, byte @Nullable [] record) {
         if (record == null) {
             throw missing("a value of revision " + version.modRevision());
         }
@@ -190,11 +231,7 @@ public final class EngineVersionReader implements VersionReader {
                                             record.length,
                                             version.valueSize()));
         }
-        Value value = ApiAccess.get().value(record);
-        if (isCachedHead && cache.fits(version.with(value))) {
-            cache.fill(slot, seen, version.with(value));
-        }
-        return value;
+        return ApiAccess.get().value(record);
     }
 
     /** Reads the newest version of the key of {@code version}, and leaves the cache alone. */

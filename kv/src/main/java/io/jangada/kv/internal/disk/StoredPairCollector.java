@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.StoredPairs;
-import io.jangada.kv.Value;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.mvcc.PairCollector;
 import io.jangada.kv.internal.mvcc.Ranges;
@@ -19,6 +18,7 @@ import io.jangada.kv.internal.record.VersionIndex;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
@@ -73,8 +73,16 @@ final class StoredPairCollector implements PairCollector {
             list = null;
         }
         if (list != null) {
-            list.add((StoredVersion) version, budget.isStreaming());
+            list.add((StoredVersion) version, budget.isStreaming() && !keepsKeys(list));
         }
+    }
+
+    /** The first list of a read keeps as many keys as a page has, which saves a lookup for each. */
+    private boolean keepsKeys(VersionList versions) {
+        return scan != null
+                && !scan.range().span().isSingleKey()
+                && budget.isOnlyListOfRead(count)
+                && versions.holdsAtMost(reader.memory().readAheadBytes());
     }
 
     private void count(int keySize, int valueSize) {
@@ -182,19 +190,17 @@ final class StoredPairCollector implements PairCollector {
         EngineVersionReader pinned = storage.reader(pin);
         VersionIndex versions =
                 list != null
-                        ? list.packFor(pinned)
+                        ? list.through(pinned, keepsKeys(list))
                         : new RescannedVersions(pages(pinned), count, pinned, pin);
         return ApiAccess.get().pairs(versions, bytes, keysOnly, pinned, pin);
     }
 
     private List<KeyValue> loadAll() {
         VersionList versions = requireNonNull(list);
-        KeyValue[] pairs = new KeyValue[count];
-        for (int index = 0; index < pairs.length; index++) {
-            StoredVersion version = versions.version(index);
-            pairs[index] =
-                    keysOnly ? KeyVersion.withValue(version, Value.EMPTY) : reader.load(version);
+        List<StoredVersion> all = new ArrayList<>(count);
+        while (all.size() < count) {
+            all.add(versions.version(all.size()));
         }
-        return List.of(pairs);
+        return reader.loadAll(all, keysOnly);
     }
 }

@@ -72,10 +72,18 @@ final class VersionList implements VersionIndex {
         return all;
     }
 
-    /** Returns this list without keys, which it then reads through {@code pinned}. */
-    VersionList packFor(EngineVersionReader pinned) {
+    boolean holdsAtMost(long bytes) {
+        return packed == null && heldBytes <= bytes;
+    }
+
+    /** Returns this list with its keys, or one that reads them through {@code pinned}. */
+    VersionList through(EngineVersionReader pinned, boolean keepKeys) {
         VersionList list = new VersionList(pinned);
-        list.packed = pack();
+        if (keepKeys) {
+            held.forEach(list::hold);
+        } else {
+            list.packed = pack();
+        }
         return list;
     }
 
@@ -91,7 +99,16 @@ final class VersionList implements VersionIndex {
 
     @Override
     public StoredVersion version(int index) {
-        return packed == null ? held.get(index) : reader.read(packed.get(index).position());
+        if (packed == null) {
+            return held.get(index);
+        }
+        Numbers numbers = packed.get(index);
+        StoredVersion version = reader.read(numbers.position());
+        // A response has announced its size from these numbers.
+        if (!Numbers.of(version).equals(numbers)) {
+            throw reader.missing("the matching change of revision " + numbers.modRevision());
+        }
+        return version;
     }
 
     @Override

@@ -201,6 +201,14 @@ public final class ResultMeter {
         return isStreaming() && keys > rescanKeys;
     }
 
+    /**
+     * Whether a result outside a command has only these pairs, and no more than fit its inline size
+     * without values.
+     */
+    public boolean isOnlyListOfRead(long pairs) {
+        return !forCommand && keys == pairs && pairs * SizeAccounting.OVERHEAD <= inlineBytes;
+    }
+
     public void addPin(RevisionPin pin) {
         pins.add(pin);
     }

@@ -1,12 +1,10 @@
 package io.jangada.kv.internal.mvcc;
 
 import io.jangada.kv.Compare;
-import io.jangada.kv.KeyValue;
 import io.jangada.kv.Page;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.Span;
-import io.jangada.kv.Value;
 
 import org.jspecify.annotations.Nullable;
 
@@ -46,17 +44,19 @@ public record RevisionView(VersionReader versions, long revision) {
      * bytesMax} bytes.
      */
     public Page page(Span span, long limit, long bytesMax, boolean keysOnly) {
-        List<KeyValue> kvs = new ArrayList<>();
+        List<KeyVersion> kvs = new ArrayList<>();
         long bytes = 0;
         for (KeyVersion kv : live(span, Math.max(limit, limit + 1))) {
             if (kvs.size() == limit || bytes >= bytesMax) {
-                return new Page(List.copyOf(kvs), kv.key());
+                return new Page(versions.loadAll(kvs, keysOnly), kv.key());
             }
-            KeyValue one = keysOnly ? KeyVersion.withValue(kv, Value.EMPTY) : versions.load(kv);
-            kvs.add(one);
-            bytes += SizeAccounting.cost(one.key(), one.value());
+            kvs.add(kv);
+            bytes +=
+                    SizeAccounting.OVERHEAD
+                            + kv.key().size()
+                            + (keysOnly ? 0 : KeyVersion.valueSize(kv));
         }
-        return new Page(List.copyOf(kvs), null);
+        return new Page(versions.loadAll(kvs, keysOnly), null);
     }
 
     /** Whether a compare is true. */

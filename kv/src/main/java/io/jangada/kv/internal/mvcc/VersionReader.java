@@ -4,6 +4,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Span;
+import io.jangada.kv.Value;
 
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,16 @@ public interface VersionReader {
 
     /** Returns {@code version} with its value. */
     KeyValue load(KeyVersion version);
+
+    /** Returns the pairs of {@code versions}. Their values are fetched together. */
+    default List<KeyValue> loadAll(List<? extends KeyVersion> versions, boolean keysOnly) {
+        KeyValue[] pairs = new KeyValue[versions.size()];
+        for (int i = 0; i < pairs.length; i++) {
+            KeyVersion version = versions.get(i);
+            pairs[i] = keysOnly ? KeyVersion.withValue(version, Value.EMPTY) : load(version);
+        }
+        return List.of(pairs);
+    }
 
     /**
      * Returns a version that the current command replaces, for its result. Where {@code budget}

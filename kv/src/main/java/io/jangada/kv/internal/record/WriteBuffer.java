@@ -117,6 +117,26 @@ public final class WriteBuffer {
             }
 
             @Override
+            public List<byte @Nullable []> getAll(Table table, List<byte[]> keys) {
+                List<byte @Nullable []> values = new ArrayList<>(keys.size());
+                List<byte[]> unbuffered = new ArrayList<>(keys.size());
+                for (byte[] key : keys) {
+                    values.add(of(table).get(key));
+                    if (values.getLast() == null) {
+                        unbuffered.add(key);
+                    }
+                }
+                Iterator<byte @Nullable []> rest = stored.getAll(table, unbuffered).iterator();
+                for (int i = 0; i < values.size(); i++) {
+                    byte[] buffered = values.get(i);
+                    values.set(
+                            i,
+                            buffered == null ? rest.next() : isDeleted(buffered) ? null : buffered);
+                }
+                return values;
+            }
+
+            @Override
             public void scan(Table table, byte[] from, byte @Nullable [] to, Visitor visitor) {
                 if (to != null && Arrays.compareUnsigned(from, to) >= 0) {
                     return;

@@ -77,6 +77,14 @@ final class KvResponder {
                     message,
                     strategy.heldBytes(result, executor.memory())
                             + ResultMemory.scanBytes(result)
+                            + (ResultMemory.hasStoredPairs(result)
+                                    ? Math.min(
+                                            ResultLayout.READ_AHEAD_BYTES,
+                                            Math.max(
+                                                    0,
+                                                    ResultBudget.bytesOf(result)
+                                                            - layout.elementBytesMax()))
+                                    : 0)
                             + StreamedMessage.workingBytes(layout, call.isJson())
                             - strategy.sharedBytes(layout));
         } catch (RuntimeException | OutOfMemoryError failure) {

@@ -15,7 +15,9 @@ import io.jangada.kv.StoredPairs;
 import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.streaming.MessageLayout;
 
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 
 /**
  * Describes the response to a result without loading its values. The response is the one that
@@ -24,6 +26,9 @@ import java.util.List;
 final class ResultLayout {
     /** Every field of a KeyValue has a number below 16. */
     private static final int TAG_BYTES = 1;
+
+    /** The stored pairs that a response loads at once, unless one is larger. */
+    static final int READ_AHEAD_BYTES = 64 << 10;
 
     private ResultLayout() {}
 
@@ -77,7 +82,8 @@ final class ResultLayout {
         }
         Measurement sizes = new Measurement(field);
         stored.forEachOutline(sizes);
-        return layout.addMeasured(field, new Pairs(pairs), sizes.totalBytes, sizes.largestBytes);
+        return layout.addMeasured(
+                field, new ReadAheadPairs(stored), sizes.totalBytes, sizes.largestBytes);
     }
 
     /** Measures stored pairs in any order, which saves a sorted list its passes. */
@@ -131,29 +137,63 @@ final class ResultLayout {
 
         @Override
         public int bytes(int index) {
-            if (pairs instanceof StoredPairs stored) {
-                return pairBytes(
-                        stored.keySize(index),
-                        stored.valueSize(index),
-                        stored.createRevision(index),
-                        stored.modRevision(index),
-                        stored.version(index),
-                        stored.lease(index));
-            }
-            KeyValue pair = pairs.get(index);
-            return pairBytes(
-                    pair.key().size(),
-                    pair.value().size(),
-                    pair.createRevision(),
-                    pair.modRevision(),
-                    pair.version(),
-                    pair.lease());
+            return pairBytes(pairs.get(index));
         }
 
         @Override
         public Message load(int index) {
             return ResponseMapper.keyValue(pairs.get(index));
         }
+    }
+
+    /**
+     * Loads stored pairs in batches. It keeps none that it has handed out, so a large one can be
+     * dropped and loaded again.
+     */
+    private static final class ReadAheadPairs implements MessageLayout.Elements {
+        private final StoredPairs stored;
+        private final Queue<KeyValue> ahead = new ArrayDeque<>();
+        private int nextIndex;
+
+        ReadAheadPairs(StoredPairs stored) {
+            this.stored = stored;
+        }
+
+        @Override
+        public int count() {
+            return stored.size();
+        }
+
+        @Override
+        public int bytes(int index) {
+            return pairBytes(from(index).element());
+        }
+
+        @Override
+        public Message load(int index) {
+            KeyValue pair = from(index).remove();
+            nextIndex++;
+            return ResponseMapper.keyValue(pair);
+        }
+
+        private Queue<KeyValue> from(int index) {
+            if (ahead.isEmpty() || index != nextIndex) {
+                ahead.clear();
+                ahead.addAll(stored.read(index, READ_AHEAD_BYTES));
+                nextIndex = index;
+            }
+            return ahead;
+        }
+    }
+
+    private static int pairBytes(KeyValue pair) {
+        return pairBytes(
+                pair.key().size(),
+                pair.value().size(),
+                pair.createRevision(),
+                pair.modRevision(),
+                pair.version(),
+                pair.lease());
     }
 
     /** Returns the size of a pair in protobuf's encoding. */

@@ -1,0 +1,65 @@
+package io.jangada.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.kv.engine.WriteBatch;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/** The values of a page are fetched together. */
+final class PageValuesTest {
+    private static final Range ALL = Range.of(Span.prefix(Key.of("k")));
+    private static final int PAIR_BYTES = 256 + 4 + 900;
+
+    private final ObservedEngine engine = new ObservedEngine();
+    private Store store = Store.open(engine, 16 << 20);
+
+    @BeforeEach
+    void fillAndEmptyTheCache() {
+        for (int i = 100; i < 600; i++) {
+            store.apply(
+                    StoreFixtures.put("k" + i, Integer.toString(i).repeat(300)),
+                    StoreFixtures.QUOTA);
+        }
+        store.commit(new WriteBatch());
+        store = Store.open(engine, 16 << 20);
+        engine.calls.clear();
+    }
+
+    private List<String> lookups() {
+        return engine.calls.stream().filter(call -> call.startsWith("get")).toList();
+    }
+
+    @Test
+    void loadedPageTakesOneLookup() {
+        assertThat(StoreFixtures.read(store, ALL).kvs())
+                .hasSize(500)
+                .allMatch(pair ->
+                        pair.value()
+                                .toString()
+                                .equals(pair.key().toString().substring(1).repeat(300)));
+        assertThat(lookups()).hasSize(500).containsOnly("get VALUES");
+        assertThat(engine.batches).isOne();
+    }
+
+    @Test
+    void streamedPageKeepsItsKeysAndLoadsBatchesWithinTheirSize() {
+        ResultBudget budget =
+                new ResultBudget(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE)
+                        .streamAbove(256 << 10);
+        try (StoredPairs pairs =
+                (StoredPairs) ((Result.RangeResult) store.range(ALL, budget)).kvs()) {
+            List<KeyValue> batch = pairs.read(7, 11 * PAIR_BYTES - 1);
+
+            assertThat(lookups()).hasSize(10).containsOnly("get VALUES");
+            assertThat(engine.batches).isOne();
+            assertThat(batch).isEqualTo(pairs.subList(7, 17));
+            assertThat(pairs.read(3, 0)).containsExactly(pairs.get(3));
+            assertThat(pairs.read(498, Long.MAX_VALUE)).hasSize(2);
+            assertThat(pairs.heapBytes()).isBetween(500L * 256, 256L << 10);
+        }
+    }
+}
