@@ -128,7 +128,8 @@ public final class ResultBudget {
     /**
      * Lets a store on disk count and skip keys with its index although {@code scannedMax} is
      * limited, at the current revision and at one other. Only the live keys that a range then
-     * visits count as scanned. Returns this budget.
+     * visits count as scanned. Once they exceed 1/128 of the limit, later ranges count all their
+     * keys. Returns this budget.
      */
     public ResultBudget exemptIndexedKeys() {
         meter.exemptIndexedKeys();

@@ -4,17 +4,21 @@ import static io.jangada.kv.StoreFixtures.QUOTA;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.WriteBatch;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /** Holds counts and pages to a copy of the keys at each revision. */
 final class CountedIndexModelTest {
@@ -30,6 +34,37 @@ final class CountedIndexModelTest {
     @Tag("long")
     void matchesTheModelOnManySeeds() {
         run(12, Integer.getInteger("jangada.indexSeeds", 100));
+    }
+
+    /** Each revision moves one key, so all have the same count. */
+    @Test
+    void countsWhileAnotherThreadWritesAndCollects() {
+        Store store = Store.open(new MemoryEngineDirectory().create(), 30_000);
+        int[] live = IntStream.range(0, 20).toArray();
+        Arrays.stream(live).forEach(key -> store.apply(StoreFixtures.put("k" + key, "v"), QUOTA));
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> moveKeys(store, live));
+        do {
+            assertThat(StoreFixtures.read(store, Range.of(Span.ALL).withCountOnly()).count())
+                    .isEqualTo(live.length);
+            assertThat(StoreFixtures.read(store, Range.of(Span.ALL)).kvs()).hasSize(live.length);
+        } while (!writer.isDone());
+        writer.join();
+    }
+
+    private static void moveKeys(Store store, int[] live) {
+        Random random = new Random(1);
+        for (int step = 0; step < 10_000; step++) {
+            int moved = random.nextInt(live.length);
+            DeleteRange delete = StoreFixtures.delete("k" + live[moved]);
+            live[moved] = (live[moved] + live.length) % (3 * live.length);
+            store.apply(
+                    StoreFixtures.txn(delete, StoreFixtures.put("k" + live[moved], "v")), QUOTA);
+            if (step % 10 == 0) {
+                store.apply(new Compact(store.revision()), QUOTA);
+                store.commitBuffered(new WriteBatch());
+                store.collectGarbage(60);
+            }
+        }
     }
 
     private static void run(int from, int to) {
@@ -62,7 +97,9 @@ final class CountedIndexModelTest {
 
         void run() {
             for (int step = 0; step < 250; step++) {
+                engine.afterScan = this::readDuringWrite;
                 write();
+                engine.afterScan = () -> {};
                 maintain();
                 engine.afterScan = this::writeDuringRead;
                 listPages();
@@ -75,6 +112,16 @@ final class CountedIndexModelTest {
             if (random.nextInt(25) == 0) {
                 engine.afterScan = () -> {};
                 write();
+                listPages();
+                store.commitBuffered(new WriteBatch());
+                store.collectGarbage(random.nextInt(60));
+            }
+        }
+
+        private void readDuringWrite() {
+            if (random.nextInt(25) == 0) {
+                engine.afterScan = () -> {};
+                listPages();
             }
         }
 
@@ -108,6 +155,7 @@ final class CountedIndexModelTest {
         private void write() {
             TreeMap<Key, Long> keys = new TreeMap<>(model.get(store.revision()));
             List<Operation> operations = new ArrayList<>();
+            List<Range> nextPages = new ArrayList<>();
             TreeMap<Integer, TreeMap<Key, Long>> readAt = new TreeMap<>();
             for (int i = 0, count = random.nextInt(14); i < count; i++) {
                 switch (random.nextInt(14)) {
@@ -119,7 +167,21 @@ final class CountedIndexModelTest {
                     case 1, 2 -> {
                         long revision = random.nextInt(4) == 0 ? readableRevision() : 0;
                         readAt.put(i, revision == 0 ? new TreeMap<>(keys) : model.get(revision));
-                        operations.add(range().at(revision));
+                        Range range = range().at(revision);
+                        operations.add(range);
+                        if (revision == 0) {
+                            keys.keySet().stream()
+                                    .filter(range.span()::contains)
+                                    .skip(range.limit() - 1)
+                                    .findFirst()
+                                    .ifPresent(last ->
+                                            nextPages.add(
+                                                    Range.of(
+                                                                    Span.of(
+                                                                            last.successor(),
+                                                                            range.span().end()))
+                                                            .limit(1)));
+                        }
                     }
                     default -> {
                         Key key = key(random.nextInt(KEYS));
@@ -134,6 +196,8 @@ final class CountedIndexModelTest {
             model.put(store.revision(), keys);
             readAt.forEach((i, expected) ->
                     check((Range) operations.get(i), result.results().get(i), expected));
+            engine.afterScan = () -> {};
+            nextPages.forEach(page -> check(page, store.range(page), keys));
         }
 
         private void maintain() {

@@ -6,8 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.engine.WriteBatch;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 
 /** Counts the records that ranges read, with one and ten times the keys. */
 final class RangeCostTest {
@@ -94,5 +99,45 @@ final class RangeCostTest {
                 .isLessThan(RECORDS_MAX);
         assertThat(cost(ALL, 1)).isLessThan(RECORDS_MAX);
         assertThat(costOfWrite(DeleteRange.of(ALL.span()))).isLessThan(RECORDS_MAX);
+    }
+
+    @Test
+    void transactionScansTheKeysThatItDeletedOnlyOnce() {
+        putEach(2_000, 1);
+        List<Operation> operations = new ArrayList<>(List.of(DeleteRange.of(ALL.span())));
+        operations.addAll(Collections.nCopies(50, ALL));
+
+        assertThat(costOfWrite(new Txn(List.of(), operations, List.of()))).isLessThan(3 * 2_000);
+    }
+
+    @Test
+    void scanLimitBoundsTheDeletedKeysBetweenLiveOnes() {
+        putEach(2_000, 1);
+        store.apply(DeleteRange.of(ALL.span()), QUOTA);
+        putEach(2_000, 50);
+        Txn lists = new Txn(List.of(), Collections.nCopies(100, ALL), List.of());
+        ResultBudget budget =
+                new ResultBudget(Long.MAX_VALUE, Long.MAX_VALUE, 10_000).exemptIndexedKeys();
+
+        assertThat(cost(() -> store.apply(lists, QUOTA, budget))).isLessThan(2 * 10_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 300_000, 16 << 20})
+    void scannedKeysDoNotDependOnTheIndex(long cacheBytes) {
+        Store member = Store.open(new ObservedEngine(), cacheBytes);
+        for (int i = 0; i < 500; i++) {
+            member.apply(Put.of(key(i), Value.EMPTY), QUOTA);
+        }
+        for (Range.Order order : List.of(Range.Order.DESCENDING, Range.Order.ASCENDING)) {
+            Txn page =
+                    StoreFixtures.txn(ALL.sort(new Range.Sort(order, Range.Target.KEY)).limit(10));
+            for (int scannedMax : new int[] {11, 10, 11}) {
+                ResultBudget budget =
+                        new ResultBudget(1 << 20, 100, scannedMax).exemptIndexedKeys();
+                member.apply(page, QUOTA, budget);
+                assertThat(budget.isExceeded()).isEqualTo(scannedMax == 10);
+            }
+        }
     }
 }

@@ -100,6 +100,46 @@ class EngineContractTest {
     }
 
     @Test
+    void findsFirstRecordOfEachRange() {
+        List.of("a", "b", "d", "é").forEach(key -> put(engine, key, key));
+
+        assertThat(firstOfEach()).isEmpty();
+        assertThat(
+                        firstOfEach(
+                                "b-z", "a-z", "a-z", "c-d", "ü-üü", "c-é", "e-z", "e-ü", "b-b",
+                                "d-a"))
+                .containsExactly("b", "a", "a", "none", "none", "d", "none", "é", "none", "none");
+    }
+
+    @Test
+    void findsFirstRecordBehindManyDeletedOnes() {
+        List.of("a", "c").forEach(key -> put(engine, key, key));
+        WriteBatch deletes = new WriteBatch();
+        for (int i = 0; i < 100; i++) {
+            put(engine, "b" + i, "deleted");
+            deletes.delete(Table.KEYS, bytes("b" + i));
+        }
+        engine.flush().join();
+        engine.write(deletes);
+
+        assertThat(firstOfEach("b-d", "a-b", "b-c", "c-d")).containsExactly("c", "a", "none", "c");
+    }
+
+    /** Each range is written as {@code from-to}. */
+    private List<String> firstOfEach(String... ranges) {
+        List<byte[]> from = new ArrayList<>();
+        List<byte[]> to = new ArrayList<>();
+        for (String range : ranges) {
+            String[] bounds = range.split("-", 2);
+            from.add(bytes(bounds[0]));
+            to.add(bytes(bounds[1]));
+        }
+        return engine.firstOfEach(Table.KEYS, from, to).stream()
+                .map(value -> value == null ? "none" : new String(value, StandardCharsets.UTF_8))
+                .toList();
+    }
+
+    @Test
     void keepsFlushedWritesAndLosesTheRest() {
         put(engine, "a", "flushed");
         engine.flush().join();

@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
  * blocks if they are many. Used by one thread.
  */
 public final class BlockTally {
-    /** The revision of a scan whose own count must not be kept, because a command is under way. */
+    /**
+     * The revision that the writer is writing. Only it can scan there, and counts may still change.
+     */
     public static final long INCOMPLETE = -1;
 
     private static final class Run {
@@ -30,6 +32,7 @@ public final class BlockTally {
     private final @Nullable Key end;
     private final long revision;
     private final long seenRevision;
+    private final long changesAtStart;
 
     /** A full run waits until the next is full too, so that the last block is not a small one. */
     private @Nullable Run full;
@@ -52,6 +55,7 @@ public final class BlockTally {
         this.end = keys.end();
         this.revision = revision;
         this.seenRevision = seenRevision;
+        changesAtStart = index.changes();
         current = new Run(keys.start());
         reportsLast = keys.equals(block.keys()) && block.countAt(revision) == BlockTree.UNKNOWN;
     }
@@ -87,10 +91,12 @@ public final class BlockTally {
     }
 
     private void report(Run run, @Nullable Key runEnd) {
+        // The writer sees its own revision too, unless it deletes keys while it scans.
+        boolean sawAll = revision == INCOMPLETE && index.changes() == changesAtStart;
         BlockTree block =
                 index.learn(
                         new BlockTree(run.start, runEnd, run.liveHeads, run.changedRevision),
-                        seenRevision);
+                        sawAll ? Long.MAX_VALUE : seenRevision);
         if (revision != INCOMPLETE) {
             block.remember(revision, run.liveAtRevision);
         }

@@ -29,6 +29,9 @@ public final class CountedIndex {
     private volatile long blockRecords;
     private long collectedHeads;
 
+    /** The keys that were created or deleted so far. */
+    private volatile long changes;
+
     /** The newest tombstone that was collected. Only a scan that lost its pin can be older. */
     private long collectedRevision;
 
@@ -46,6 +49,10 @@ public final class CountedIndex {
         return recentCounts;
     }
 
+    long changes() {
+        return changes;
+    }
+
     /** A scan splits a block that has twice this many heads, live or not. */
     long blockRecords() {
         return blockRecords;
@@ -56,6 +63,7 @@ public final class CountedIndex {
      * head, so a scan that has seen the head finds the block changed.
      */
     public synchronized void add(Key key, int delta, long revision) {
+        changes = changes() + 1;
         publish(
                 tree.replace(
                         key,

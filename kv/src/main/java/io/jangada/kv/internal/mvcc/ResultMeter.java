@@ -16,6 +16,9 @@ public final class ResultMeter {
 
     private static final int PASSES_MAX = ResultBudget.SORT_IN_PASSES_FACTOR * PAGES_PER_SORT;
 
+    /** A range that uses the index may pass a block of deleted keys for each live one. */
+    private static final int HEADS_PER_INDEXED_KEY = 128;
+
     private final long bytesMax;
     private final long keysMax;
     private final long scannedMax;
@@ -82,7 +85,9 @@ public final class ResultMeter {
 
     /**
      * Returns whether a range may leave keys to the index, which do not count as scanned. The index
-     * may need a pass over the store for each older revision, so a limited budget allows one.
+     * may need a pass over the store for each older revision, so a limited budget allows one. It
+     * allows no further range once the deleted keys between the scanned ones may have reached the
+     * limit.
      *
      * @param revision as in the range
      */
@@ -92,7 +97,9 @@ public final class ResultMeter {
         }
         return !exceeded
                 && (scannedMax == Long.MAX_VALUE
-                        || (exemptsIndexedKeys && (revision <= 0 || revision == indexedRevision)));
+                        || (exemptsIndexedKeys
+                                && scanned <= scannedMax / HEADS_PER_INDEXED_KEY
+                                && (revision <= 0 || revision == indexedRevision)));
     }
 
     public boolean isExceeded() {

@@ -2,6 +2,7 @@ package io.jangada.sim.load.database;
 
 import io.jangada.database.Database;
 import io.jangada.database.DurableDatabase;
+import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Range;
@@ -235,11 +236,26 @@ final class CheckedReplica implements EngineDatabase.Checker {
     }
 
     private void compareKeys(long revision) {
+        List<KeyValue> keys = model().store().keysAt(revision);
+        // First, because a list of all keys would correct the counted index.
+        comparePageCounts(revision, keys);
         Result found = store().range(Range.of(Span.ALL).at(revision));
         compare(
                 "the list of keys of revision " + revision,
                 found instanceof Result.RangeResult range ? range.kvs() : found,
-                model().store().keysAt(revision));
+                keys);
+    }
+
+    /** The store counts a list's first page with its index, and the second from the first. */
+    private void comparePageCounts(long revision, List<KeyValue> keys) {
+        for (int page = 0; page < Math.min(2, keys.size()); page++) {
+            Span rest = page == 0 ? Span.ALL : Span.from(keys.getFirst().key().successor());
+            Result found = store().range(Range.of(rest).at(revision).limit(1));
+            compare(
+                    "the count of a page of revision " + revision,
+                    found instanceof Result.RangeResult range ? range.count() : found,
+                    (long) keys.size() - page);
+        }
     }
 
     private void compare(String what, Object actual, Object model) {
