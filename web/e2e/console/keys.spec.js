@@ -34,6 +34,7 @@ test('browses by folder and prefix, in pages', async ({ page }) => {
   const entries = region(page, 'Key list').getByRole('table').getByRole('link');
 
   await expect(entries).toHaveText(['many/', 'one']);
+  await expect(region(page, 'Key list')).toContainText(/many\/\s*60/);
   await entries.first().click();
   await expect(entries).toHaveCount(50);
   await button(page, 'Next').click();
@@ -43,6 +44,25 @@ test('browses by folder and prefix, in pages', async ({ page }) => {
   await page.getByLabel('Prefix').fill('tree/many/4');
   await button(page, 'Browse').click();
   await expect(entries).toHaveCount(10);
+});
+
+test('measures a folder in several steps, largest first, and can stop', async ({ page }) => {
+  const success = Array.from({ length: 128 }, (_, i) => ({ request_put: { key: base64(`du/b/${100 + i}`) } }));
+  for (let i = 0; i < 33; i++) await member.call('kv/txn', { success });
+  await member.put('du/a', '1');
+  const release = await hold(page, 'keys/usage');
+  await open(page, member, 'keys', { prefix: 'du/' });
+  const usage = region(page, 'Space used');
+
+  await button(usage, 'Measure').click();
+  await expect(usage).toContainText('so far');
+  await Promise.all([page.waitForEvent('requestfailed'), button(usage, 'Stop').click()]);
+  release();
+  await button(usage, 'Measure').click();
+  await expect(usage.getByRole('row')).toHaveText([/Largest/, /du\/b\/\s*128\s*33 KiB\s*1 MiB/, /du\/a\s*1\s*261 B\s*0 B/]);
+  await expectAccessible(page);
+  await usage.getByRole('link', { name: 'du/b/' }).click();
+  await expect(usage.getByRole('table')).toBeHidden();
 });
 
 test('creates, edits and deletes a key with the keyboard alone', async ({ page }) => {

@@ -28,6 +28,7 @@ import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.api.jangadapb.AdminGrpc;
+import io.jangada.api.jangadapb.KeysGrpc;
 import io.jangada.api.jangadapb.MemberReadmitRequest;
 
 import java.util.List;
@@ -79,6 +80,14 @@ public final class AsyncClient {
                 idempotent(KVGrpc.getRangeStreamMethod()),
                 kvMapper.toProto(get),
                 response -> kvMapper.fromProto(response.getRangeResponse()));
+    }
+
+    /** Lists one page of a level of keys; see {@link Client#list}. */
+    public CompletableFuture<KeyListing> list(KeyLevel level) {
+        return call(
+                idempotent(KeysGrpc.getListMethod()),
+                level.toProto(kvMapper),
+                response -> new KeyListing(level, response, kvMapper));
     }
 
     /** Deletes a range of keys. */

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /**
  * A blocking client for a cluster that speaks the etcd v3 API.
@@ -189,6 +190,27 @@ public final class Client implements AutoCloseable {
      */
     public Result.Get getStreamed(Operation.Get get) {
         return await(async.getStreamed(get));
+    }
+
+    /**
+     * Lists one page of a level of keys, with the number of keys under each entry. It sees only the
+     * keys that the user may read. Fails with the code {@code OUT_OF_RANGE} if the revision is
+     * compacted, and with {@code UNIMPLEMENTED} on etcd and on Jangada up to 0.5.
+     */
+    public KeyListing list(KeyLevel level) {
+        return await(async.list(level));
+    }
+
+    /**
+     * Measures a level of keys at one revision, and returns its largest entries. This scans all
+     * their versions in short calls, each with the client's timeout. Permissions and errors are
+     * those of {@link #list}.
+     *
+     * @param progress receives the bytes measured so far after each call, on the calling thread
+     * @throws InterruptedException before the next call, if the thread is interrupted
+     */
+    public KeyUsage usage(KeyLevel level, LongConsumer progress) throws InterruptedException {
+        return new KeyUsageScan(this, level).run(progress);
     }
 
     /** Deletes one key. Deleting a key that does not exist is not an error. */

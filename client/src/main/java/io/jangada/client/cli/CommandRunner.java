@@ -14,6 +14,7 @@ import io.jangada.client.cli.command.AuthCommands;
 import io.jangada.client.cli.command.CheckCommands;
 import io.jangada.client.cli.command.EndpointCommands;
 import io.jangada.client.cli.command.InteractiveWatchCommand;
+import io.jangada.client.cli.command.KeyLevelCommands;
 import io.jangada.client.cli.command.KvArgumentParser;
 import io.jangada.client.cli.command.LeaderProbe;
 import io.jangada.client.cli.command.LeaseCommands;
@@ -145,6 +146,7 @@ public final class CommandRunner {
         }
         switch (group) {
             case "get", "put", "del", "txn" -> runKvCommand();
+            case "ls", "du" -> new KeyLevelCommands(flags, printer, console).run(command, client());
             case "compaction" -> compact();
             case "alarm" -> alarm();
             case "watch" -> watch(client());
@@ -192,7 +194,7 @@ public final class CommandRunner {
     private boolean acceptsTableFormat() {
         return switch (group) {
             case "member" -> command.equals("list");
-            case "endpoint" -> true;
+            case "endpoint", "ls", "du" -> true;
             case "check", "compaction", "defrag", "make-mirror", "move-leader", "snapshot" -> true;
             default -> false;
         };

@@ -155,6 +155,18 @@ public final class AuthStore {
         return check(caller, allowed -> allowed.toRead.covers(span));
     }
 
+    List<Span> readableParts(Caller caller, Span span) {
+        IndexedState now = current;
+        if (checkCaller(now, caller) != null) {
+            return List.of();
+        }
+        if (!now.state.enabled || isRoot(now, caller)) {
+            return List.of(span);
+        }
+        PermittedRanges allowed = now.allowed.get(caller.name());
+        return allowed == null ? List.of() : allowed.toRead.partsOf(span);
+    }
+
     @Nullable Refusal checkWrite(Caller caller, Span span) {
         return check(caller, allowed -> allowed.toWrite.covers(span));
     }

@@ -179,6 +179,11 @@ public final class Guard {
         return checkLeaseRead(caller, leases, store);
     }
 
+    /** Returns the parts of {@code span} that the caller may read, sorted and disjoint. */
+    public List<Span> readableParts(Caller caller, Span span) {
+        return authStore.get().readableParts(caller, span);
+    }
+
     /** Whether authentication is enabled. */
     public boolean isEnabled() {
         return authStore.get().isEnabled();

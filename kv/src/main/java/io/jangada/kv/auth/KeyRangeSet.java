@@ -27,6 +27,10 @@ final class KeyRangeSet {
             return new Interval(span.key(), span.isOpen() ? null : span.end());
         }
 
+        private Span toSpan() {
+            return end == null ? Span.from(start) : Span.of(start, end);
+        }
+
         private boolean isEmpty() {
             return end != null && end.compareTo(start) <= 0;
         }
@@ -98,6 +102,24 @@ final class KeyRangeSet {
             key = found.end == null ? null : ceiling.apply(found.end);
         }
         return true;
+    }
+
+    /** Returns the covered parts of {@code span}, sorted and disjoint. */
+    List<Span> partsOf(Span span) {
+        Interval wanted = Interval.of(span);
+        List<Span> parts = new ArrayList<>();
+        for (List<Interval> intervals : lists) {
+            for (Interval each : intervals) {
+                Interval part =
+                        new Interval(
+                                each.start.compareTo(wanted.start) > 0 ? each.start : wanted.start,
+                                each.reaches(wanted.end) ? wanted.end : each.end);
+                if (!part.isEmpty()) {
+                    parts.add(part.toSpan());
+                }
+            }
+        }
+        return new KeyRangeSet(parts).lists.getFirst().stream().map(Interval::toSpan).toList();
     }
 
     /** Returns the interval with {@code key} that ends last, or null if there is none. */

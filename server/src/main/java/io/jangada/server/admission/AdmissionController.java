@@ -22,7 +22,14 @@ import java.util.function.BooleanSupplier;
 public final class AdmissionController {
     private static final String KV = "/etcdserverpb.KV/";
     private static final Set<String> LIMITED_METHODS =
-            Set.of(KV + "Range", KV + "RangeStream", KV + "Put", KV + "DeleteRange", KV + "Txn");
+            Set.of(
+                    KV + "Range",
+                    KV + "RangeStream",
+                    "/jangadapb.Keys/List",
+                    "/jangadapb.Keys/Usage",
+                    KV + "Put",
+                    KV + "DeleteRange",
+                    KV + "Txn");
 
     /** A transaction may be read-only, but that is unknown until its request is parsed. */
     private static final Set<String> WRITE_METHODS =

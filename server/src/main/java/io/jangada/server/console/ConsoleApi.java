@@ -25,6 +25,8 @@ public final class ConsoleApi {
     static final List<String> GATEWAY_CALLS =
             List.of(
                     "auth/authenticate",
+                    "keys/list",
+                    "keys/usage",
                     "kv/range",
                     "kv/txn",
                     "kv/compaction",

@@ -24,8 +24,7 @@ import java.util.List;
 
 /**
  * Lists one page of the keys in a range, with the permission check of a serializable Range call.
- * That call counts all keys of its range, whatever its limit. This one reads only the keys that it
- * returns, and skips each folder with one seek.
+ * Only the page of release 0.5 calls this, which may still be open in a browser after an upgrade.
  *
  * <p>A request has {@code key} and {@code range_end}, as in the API. With {@code folders_after},
  * keys that are equal up to the first slash after that many bytes become one folder.

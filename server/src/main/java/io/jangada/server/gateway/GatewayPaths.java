@@ -44,6 +44,7 @@ final class GatewayPaths {
         add("election", ELECTION, "campaign Campaign", "proclaim Proclaim", "leader Leader");
         add("election", ELECTION, "observe Observe", "resign Resign");
         add("session", SESSION, "open Open", "close Close", "check Check");
+        add("keys", "jangadapb.Keys/", "list List", "usage Usage");
     }
 
     private GatewayPaths() {}

@@ -5,6 +5,7 @@ import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.jangadapb.AdminGrpc;
+import io.jangada.api.jangadapb.KeysGrpc;
 import io.jangada.api.jangadapb.SessionGrpc;
 import io.jangada.api.v3electionpb.ElectionGrpc;
 import io.jangada.api.v3lockpb.LockGrpc;
@@ -29,6 +30,7 @@ import io.jangada.server.etcd.cluster.ClusterService;
 import io.jangada.server.etcd.cluster.MemberChangeExecutor;
 import io.jangada.server.etcd.cluster.MemberChangeValidator;
 import io.jangada.server.etcd.cluster.ReadmissionService;
+import io.jangada.server.etcd.keys.KeysService;
 import io.jangada.server.etcd.kv.KvService;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher;
 import io.jangada.server.etcd.lease.LeaseService;
@@ -179,6 +181,7 @@ final class MemberServices implements AutoCloseable {
                         new AuthService(executor, auth, state.tokens, config.bcryptCost())
                                 .bindService(),
                         SessionGrpc.bindService(new SessionService(executor)),
+                        KeysGrpc.bindService(new KeysService(executor)),
                         health.bindService());
         return new Services(config, executor, auth, state.tokens, all);
     }

@@ -26,6 +26,8 @@ public final class CommandSpecs {
         addGet(root);
         addPut(root);
         addDel(root);
+        addLs(root);
+        addDu(root);
         addTxn(root);
         addCompaction(root);
         addAlarm(root);
@@ -410,6 +412,43 @@ public final class CommandSpecs {
                 NAME + " --endpoints 10.0.0.1:2379 snapshot save backup.db",
                 NAME + " snapshot status backup.db -w table",
                 NAME + " snapshot restore backup.db --data-dir new.jangada");
+    }
+
+    private static void addLs(CommandDefinition root) {
+        CommandDefinition ls =
+                root.addCommand(
+                        "ls",
+                        "[prefix]",
+                        "Lists one level of keys.",
+                        "Prints the number of keys under each entry, and its name. etcd lacks"
+                                + " this.");
+        ls.addString("--limit", "Print at most this many entries (default: all).", "<n>");
+        addLevelFlags(ls);
+        ls.addExamples(NAME + " ls", NAME + " ls /registry/pods/");
+    }
+
+    private static void addDu(CommandDefinition root) {
+        CommandDefinition du =
+                root.addCommand(
+                        "du",
+                        "[prefix]",
+                        "Shows what fills the database, largest first.",
+                        "Prints keys, live bytes and history bytes for each entry of one level. As"
+                            + " in the quota, a version counts its key, its value and 256 bytes."
+                            + " etcd lacks this.");
+        du.addString("--limit", "Print this many entries, at most 1000 (default: 100).", "<n>");
+        addLevelFlags(du);
+        du.addExamples(NAME + " du /registry/", NAME + " du --delimiter '' --limit 10");
+    }
+
+    private static void addLevelFlags(CommandDefinition command) {
+        command.addString(
+                "--delimiter",
+                "Split keys at this byte, or nowhere if it is empty (default: /).",
+                "<byte>");
+        command.addString(
+                "--rev", "Read at this revision (default: the current one).", "<revision>");
+        command.addFlag(consistencyFlag());
     }
 
     private static FlagDefinition consistencyFlag() {

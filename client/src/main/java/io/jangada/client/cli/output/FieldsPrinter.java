@@ -1,5 +1,7 @@
 package io.jangada.client.cli.output;
 
+import io.jangada.client.KeyListing;
+import io.jangada.client.KeyUsage;
 import io.jangada.client.KeyValue;
 import io.jangada.client.Lease;
 import io.jangada.client.Maintenance;
@@ -48,6 +50,35 @@ record FieldsPrinter(CommandConsole console, boolean hex) implements ResultPrint
             }
             case Result.Compact ignored -> {}
         }
+    }
+
+    @Override
+    public void listing(KeyListing page) {
+        header(page.header());
+        for (KeyListing.Entry entry : page.entries()) {
+            field("Name", ByteText.quote(ByteText.of(entry.name())));
+            field("Folder", entry.isFolder());
+            field("Keys", entry.keys());
+        }
+        field("More", page.next().isPresent());
+    }
+
+    @Override
+    public void usage(KeyUsage usage) {
+        header(usage.header());
+        for (KeyUsage.Entry entry : usage.entries()) {
+            field("Name", ByteText.quote(ByteText.of(entry.name())));
+            field("Folder", entry.isFolder());
+            sizes("", entry);
+        }
+        sizes("Total", usage.total());
+        field("Omitted", usage.omittedEntries());
+    }
+
+    private void sizes(String prefix, KeyUsage.Entry entry) {
+        field(prefix + "Keys", entry.keys());
+        field(prefix + "LiveBytes", entry.liveBytes());
+        field(prefix + "HistoryBytes", entry.historyBytes());
     }
 
     @Override

@@ -4,6 +4,8 @@ import static io.jangada.client.cli.output.JsonObjectWriter.array;
 import static io.jangada.client.cli.output.JsonObjectWriter.object;
 
 import io.jangada.api.etcdserverpb.AlarmType;
+import io.jangada.client.KeyListing;
+import io.jangada.client.KeyUsage;
 import io.jangada.client.KeyValue;
 import io.jangada.client.Lease;
 import io.jangada.client.Maintenance;
@@ -184,6 +186,43 @@ record JsonPrinter(CommandConsole console, boolean hex) implements ResultPrinter
         return object().number("permType", ProtobufPrinter.wire(permission).getPermTypeValue())
                 .bytes("key", permission.range().key())
                 .bytes("range_end", permission.range().end());
+    }
+
+    @Override
+    public void listing(KeyListing page) {
+        line(
+                response(page.header())
+                        .number("revision", page.revision())
+                        .raw(
+                                "entries",
+                                JsonObjectWriter.array(page.entries(), JsonPrinter::listEntry))
+                        .bool("more", page.next().isPresent()));
+    }
+
+    @Override
+    public void usage(KeyUsage usage) {
+        line(
+                response(usage.header())
+                        .number("revision", usage.revision())
+                        .raw(
+                                "entries",
+                                JsonObjectWriter.array(usage.entries(), JsonPrinter::usageEntry))
+                        .raw("total", usageEntry(usage.total()))
+                        .number("omitted", usage.omittedEntries()));
+    }
+
+    private static JsonObjectWriter listEntry(KeyListing.Entry entry) {
+        return object().bytes("name", entry.name())
+                .bool("folder", entry.isFolder())
+                .raw("keys", entry.keys());
+    }
+
+    private static JsonObjectWriter usageEntry(KeyUsage.Entry entry) {
+        return object().bytes("name", entry.name())
+                .bool("folder", entry.isFolder())
+                .raw("keys", entry.keys())
+                .raw("live_bytes", entry.liveBytes())
+                .raw("history_bytes", entry.historyBytes());
     }
 
     @Override

@@ -25,7 +25,11 @@ import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.ResponseOp;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.api.jangadapb.KeyListResponse;
+import io.jangada.api.jangadapb.KeyUsageResponse;
 import io.jangada.api.mvccpb.Event;
+import io.jangada.client.KeyListing;
+import io.jangada.client.KeyUsage;
 import io.jangada.client.KeyValue;
 import io.jangada.client.Lease;
 import io.jangada.client.Maintenance;
@@ -120,6 +124,32 @@ record ProtobufPrinter(CommandConsole console) implements ResultPrinter {
             }
         }
         return builder.setSucceeded(txn.succeeded());
+    }
+
+    @Override
+    public void listing(KeyListing page) {
+        var response = KeyListResponse.newBuilder().setHeader(header(page.header()));
+        for (KeyListing.Entry entry : page.entries()) {
+            response.addEntriesBuilder()
+                    .setName(entry.name())
+                    .setFolder(entry.isFolder())
+                    .setKeys(entry.keys());
+        }
+        print(response.setRevision(page.revision()));
+    }
+
+    @Override
+    public void usage(KeyUsage usage) {
+        var response = KeyUsageResponse.newBuilder().setHeader(header(usage.header()));
+        for (KeyUsage.Entry entry : usage.entries()) {
+            response.addEntriesBuilder()
+                    .setName(entry.name())
+                    .setFolder(entry.isFolder())
+                    .setKeys(entry.keys())
+                    .setLiveBytes(entry.liveBytes())
+                    .setHistoryBytes(entry.historyBytes());
+        }
+        print(response.setRevision(usage.revision()));
     }
 
     @Override

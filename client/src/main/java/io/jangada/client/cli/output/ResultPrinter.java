@@ -1,5 +1,7 @@
 package io.jangada.client.cli.output;
 
+import io.jangada.client.KeyListing;
+import io.jangada.client.KeyUsage;
 import io.jangada.client.Lease;
 import io.jangada.client.Maintenance;
 import io.jangada.client.MemberStatus;
@@ -33,6 +35,11 @@ public interface ResultPrinter {
     default void result(Result result) {
         throw unsupported();
     }
+
+    /** Prints one page of {@code ls}. */
+    void listing(KeyListing page);
+
+    void usage(KeyUsage usage);
 
     void members(Members result);
 
@@ -141,7 +148,7 @@ public interface ResultPrinter {
             case "simple" -> new SimplePrinter(console, hex, valueOnly);
             case "json" -> new JsonPrinter(console, hex);
             case "fields" -> new FieldsPrinter(console, hex);
-            case "table" -> new TablePrinter(console);
+            case "table" -> new TablePrinter(console, hex);
             case "protobuf" -> new ProtobufPrinter(console);
             default -> throw new CommandException("unsupported output format");
         };

@@ -1,5 +1,7 @@
 package io.jangada.client.cli.output;
 
+import io.jangada.client.KeyListing;
+import io.jangada.client.KeyUsage;
 import io.jangada.client.KeyValue;
 import io.jangada.client.Lease;
 import io.jangada.client.Maintenance;
@@ -46,6 +48,21 @@ public record SimplePrinter(CommandConsole console, boolean hex, boolean valueOn
             }
             case Result.Compact ignored -> {}
         }
+    }
+
+    @Override
+    public void listing(KeyListing page) {
+        new KeyLevelRows(hex).of(page).forEach(this::alignedRow);
+    }
+
+    @Override
+    public void usage(KeyUsage usage) {
+        alignedRow(KeyLevelRows.USAGE_COLUMNS);
+        new KeyLevelRows(hex).of(usage).forEach(this::alignedRow);
+    }
+
+    private void alignedRow(List<String> cells) {
+        line(("%9s  ".repeat(cells.size() - 1) + "%s").formatted(cells.toArray()));
     }
 
     @Override

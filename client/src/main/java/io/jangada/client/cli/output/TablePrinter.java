@@ -1,5 +1,7 @@
 package io.jangada.client.cli.output;
 
+import io.jangada.client.KeyListing;
+import io.jangada.client.KeyUsage;
 import io.jangada.client.Members;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
@@ -8,13 +10,22 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Prints results for {@code --write-out=table}, as ASCII tables. Only member and endpoint listings
- * support this format.
+ * Prints results for {@code --write-out=table}, as ASCII tables. Only listings support this format.
  */
-public record TablePrinter(CommandConsole console) implements ResultPrinter {
+public record TablePrinter(CommandConsole console, boolean hex) implements ResultPrinter {
     @Override
     public String format() {
         return "table";
+    }
+
+    @Override
+    public void listing(KeyListing page) {
+        table(KeyLevelRows.LISTING_COLUMNS, new KeyLevelRows(hex).of(page));
+    }
+
+    @Override
+    public void usage(KeyUsage usage) {
+        table(KeyLevelRows.USAGE_COLUMNS, new KeyLevelRows(hex).of(usage));
     }
 
     @Override

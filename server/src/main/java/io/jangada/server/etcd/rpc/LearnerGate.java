@@ -11,11 +11,13 @@ import java.util.Set;
 /** Rejects nearly all calls while this member is a learner, so that clients use a voting member. */
 public record LearnerGate(RequestExecutor executor) implements ServerInterceptor {
     /**
-     * The methods that a learner serves. A range must also be serializable, which is checked later.
+     * The methods that a learner serves. A read must also be serializable, which is checked later.
      */
     private static final Set<String> ALLOWED_METHODS =
             Set.of(
                     "etcdserverpb.KV/Range",
+                    "jangadapb.Keys/List",
+                    "jangadapb.Keys/Usage",
                     "etcdserverpb.Maintenance/Status",
                     "etcdserverpb.Maintenance/Snapshot",
                     SessionInterceptor.CHECK);

@@ -393,7 +393,7 @@ public final class RequestExecutor {
     }
 
     /**
-     * Performs a linearizable read whose response has at most one pair.
+     * Performs a linearizable read whose response is sent as a whole.
      *
      * @param cheap whether {@code read} may run on the event loop, because it never waits for the
      *     disk

@@ -24,8 +24,8 @@
 /** @typedef {{clockMillis: string, reads: string, writes: string, requestLatency: Histogram, fsyncLatency: Histogram}} Counters */
 /** @typedef {{boundsSeconds: number[], counts: string[], sumNanos: string}} Histogram */
 /** @typedef {{sequence: string, timeMillis: string, kind: string, member: string, name: string, number: string}} TimelineEvent */
-/** @typedef {{revision: string, entries: KeyEntry[], next?: string}} KeyPage */
-/** @typedef {{key: string, folder: boolean, version: string, modRevision: string, lease: string}} KeyEntry */
+/** @typedef {{revision: string, entries?: KeyEntry[], next?: string}} KeyPage */
+/** @typedef {{name: string, folder?: boolean, keys: string, version?: string, mod_revision?: string, lease?: string}} KeyEntry */
 
 /**
  * A version of a key, as the etcd API sends it. Bytes are base64, and a field with its default value is absent.

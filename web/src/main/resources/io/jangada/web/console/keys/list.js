@@ -1,14 +1,17 @@
 // One page of the keys in the current scope.
 import { html, live, nothing, repeat } from '../../shared/html.js';
-import { fromBase64, keyFromText, keyToText } from '../api/bytes.js';
+import { keyToText } from '../api/bytes.js';
 import { call } from '../api/client.js';
 import { errorNotice, onSubmit, pager, placeholder, userText } from '../ui/components.js';
 import { formatInteger } from '../ui/format.js';
 import { redraw, redrawAndFocus } from '../ui/redraw.js';
 import { Resource } from '../ui/resource.js';
-import { describeScope, prefixScope, readableScopes, scopeLink, spanOf } from './scope.js';
+import { describeScope, levelOf, prefixScope, readableScopes, scopeLink } from './scope.js';
+import { spaceUsed } from './usage.js';
 
 /** @typedef {import('./scope.js').Scope} Scope */
+
+const PAGE_ENTRIES = 50;
 
 /** @type {Resource<import('../api/types.js').KeyPage>} */
 const page = new Resource();
@@ -26,13 +29,9 @@ function load(state, scope) {
   const listing = JSON.stringify([state.access.user, scope, foldersEnabled]);
   if (listing !== shownListing) pageStarts = [];
   shownListing = listing;
-  const span = spanOf(scope);
-  const request = {
-    key: pageStarts.at(-1) ?? span.key,
-    range_end: span.range_end,
-    folders_after: foldersEnabled && !scope.end ? fromBase64(keyFromText(scope.prefix)).length : undefined,
-  };
-  page.update(listing + request.key, state.store.revision + JSON.stringify(state.access), (signal) => call('keys', request, signal));
+  const level = levelOf(scope, foldersEnabled);
+  const request = { ...level, start: pageStarts.at(-1) ?? level.start, limit: PAGE_ENTRIES };
+  page.update(listing + request.start, state.store.revision + JSON.stringify(state.access), (signal) => call('keys/list', request, signal));
 }
 
 /** @param {number} step */
@@ -70,18 +69,20 @@ function breadcrumbs(scope) {
  * @param {string} selected
  */
 function row(entry, scope, selected) {
-  const key = keyToText(entry.key);
+  const key = keyToText(entry.name);
   const folder = folderOf(scope.prefix);
   const label = userText((key.startsWith(folder) && key.slice(folder.length)) || key);
   if (entry.folder) {
     // The link disappears with this page, so the focus moves to the breadcrumbs.
-    return html`<tr><td colspan="3"><a class="entry folder" href=${scopeLink(prefixScope(key))} @click=${() => redrawAndFocus('location')}>${label}</a></td></tr>`;
+    return html`<tr><td><a class="entry folder" href=${scopeLink(prefixScope(key))} @click=${() => redrawAndFocus('location')}>${label}</a></td>
+      <td class="numeric">${formatInteger(entry.keys)}</td><td colspan="2"></td></tr>`;
   }
   return html`<tr class=${key === selected ? 'selected' : ''}>
     <td><a class="entry" href=${scopeLink(scope, key)} aria-current=${key === selected ? 'true' : nothing} @click=${() => redrawAndFocus('key-detail')}>
-      ${label}${entry.lease === '0' ? nothing : html`<span class="badge">lease</span>`}</a></td>
-    <td class="numeric">${formatInteger(entry.version)}</td>
-    <td class="numeric">${formatInteger(entry.modRevision)}</td>
+      ${label}${entry.lease ? html`<span class="badge">lease</span>` : nothing}</a></td>
+    <td></td>
+    <td class="numeric">${formatInteger(entry.version ?? 0)}</td>
+    <td class="numeric">${formatInteger(entry.mod_revision ?? 0)}</td>
   </tr>`;
 }
 
@@ -91,10 +92,10 @@ function row(entry, scope, selected) {
  */
 function table(scope, selected) {
   if (!page.value) return page.error ? nothing : placeholder('Loading…');
-  if (page.value.entries.length === 0) return placeholder('There are no keys here.');
+  if (!page.value.entries) return placeholder('There are no keys here.');
   return html`<div class="scroll key-rows"><table>
-    <thead><tr><th class="grow-column">Key</th><th class="numeric">Version</th><th class="numeric">Revision</th></tr></thead>
-    <tbody>${repeat(page.value.entries, (entry) => entry.key, (entry) => row(entry, scope, selected))}</tbody>
+    <thead><tr><th class="grow-column">Key</th><th class="numeric">Keys</th><th class="numeric">Version</th><th class="numeric">Revision</th></tr></thead>
+    <tbody>${repeat(page.value.entries, (entry) => entry.name, (entry) => row(entry, scope, selected))}</tbody>
   </table></div>`;
 }
 
@@ -122,5 +123,6 @@ export function keyList(state, scope, selected) {
       <span class="remark">${page.value ? `At revision ${formatInteger(page.value.revision)}` : nothing}</span>
       ${pager(pageStarts.length, page.value?.next !== undefined, turn)}
     </div>
+    ${spaceUsed(state.access, scope, foldersEnabled)}
   </section>`;
 }

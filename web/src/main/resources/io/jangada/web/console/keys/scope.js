@@ -45,6 +45,16 @@ export function spanOf({ prefix, start, end }) {
   return end ? { key: keyFromText(start), range_end: keyFromText(end) } : prefixSpan(keyFromText(prefix));
 }
 
+/**
+ * Returns the request that lists or measures a scope.
+ * @param {Scope} scope
+ * @param {boolean} folders whether to group the keys of a prefix
+ */
+export function levelOf({ prefix, start, end }, folders) {
+  if (end) return { start: keyFromText(start), end: keyFromText(end), serializable: true };
+  return { prefix: keyFromText(prefix), delimiter: folders ? btoa('/') : '', start: '', serializable: true };
+}
+
 /** @param {Scope} scope */
 export function describeScope({ prefix, start, end }) {
   if (!end) return prefix ? `${prefix}*` : 'all keys';

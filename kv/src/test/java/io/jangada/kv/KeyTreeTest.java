@@ -1,0 +1,161 @@
+package io.jangada.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.kv.engine.WriteBatch;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+
+final class KeyTreeTest {
+    private final ObservedEngine engine = new ObservedEngine();
+    private Store store = Store.open(engine, 16 << 20);
+
+    private KeyTree tree(Span... visible) {
+        return new KeyTree(store, Key.EMPTY, Key.of("/"), List.of(visible));
+    }
+
+    private void put(String key) {
+        StoreFixtures.puts(store, key, "v");
+    }
+
+    private static List<KeyTreePage> steps(KeyTree tree, long revision) {
+        List<KeyTreePage> steps = new ArrayList<>();
+        long from = 0;
+        for (Key next = Key.EMPTY; next != null; next = steps.getLast().next()) {
+            steps.add(requireNonNull(tree.usage(Span.from(next), revision, from)));
+            from = steps.getLast().nextRevision();
+            assertThat(steps).hasSizeLessThan(100);
+        }
+        return steps;
+    }
+
+    private static List<KeyTreePage.Entry> measure(KeyTree tree, long revision) {
+        return steps(tree, revision).stream().flatMap(step -> step.entries().stream()).toList();
+    }
+
+    private static long bytes(List<KeyTreePage.Entry> entries) {
+        return entries.stream().mapToLong(entry -> entry.liveBytes() + entry.historyBytes()).sum();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void agreesWithRangesAndTheQuotaAtAnOlderRevision(boolean onHeap) {
+        store = onHeap ? new Store() : store;
+        Random random = new Random(1);
+        for (int round = 0; round < 10; round++) {
+            long revision = store.revision();
+            long bytes = store.bytes();
+            for (int i = 0; i < 600; i++) {
+                StringBuilder key = new StringBuilder();
+                random.ints(1 + random.nextInt(4), 0, 4)
+                        .forEach(at -> key.append("/0ab".charAt(at)));
+                StoreFixtures.apply(
+                        store,
+                        i % 3 == 0
+                                ? StoreFixtures.delete(key.toString())
+                                : StoreFixtures.put(key.toString(), "v".repeat(i % 99)));
+            }
+            assertThat(bytes(measure(tree(Span.ALL), revision))).isEqualTo(bytes);
+            assertCounts(revision, Span.ALL);
+            assertCounts(
+                    revision,
+                    StoreFixtures.span("/a", "a/0"),
+                    StoreFixtures.singleKey("a/a"),
+                    Span.from(Key.of("a/b")));
+            StoreFixtures.apply(store, new Compact(revision + 100));
+            assertThat(tree(Span.ALL).usage(Span.ALL, revision, 0)).isNull();
+            if (!onHeap) {
+                store.commit(new WriteBatch());
+            }
+            store.collectGarbage(300);
+        }
+    }
+
+    private void assertCounts(long revision, Span... visible) {
+        Map<String, Long> expected = new TreeMap<>();
+        for (Span span : visible) {
+            for (KeyValue pair : StoreFixtures.read(store, Range.of(span).at(revision)).kvs()) {
+                expected.merge(pair.key().toString().replaceFirst("/.*", "/"), 1L, Long::sum);
+            }
+        }
+        Map<String, Long> listed = new TreeMap<>();
+        for (Key next = Key.EMPTY; next != null; ) {
+            KeyTreePage page =
+                    requireNonNull(tree(visible).list(Span.from(next), revision, 3, () -> false));
+            page.entries()
+                    .forEach(entry ->
+                            assertThat(listed.put(entry.name().toString(), entry.keys())).isNull());
+            next = page.next();
+        }
+        Map<String, Long> measured = new TreeMap<>();
+        measure(tree(visible), revision).stream()
+                .filter(entry -> entry.keys() > 0)
+                .forEach(entry -> measured.merge(entry.name().toString(), entry.keys(), Long::sum));
+        assertThat(listed).isEqualTo(expected).isEqualTo(measured);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void measuresOneLongHistoryInSteps(boolean onHeap) {
+        store = onHeap ? new Store() : store;
+        for (int i = 0; i < 3000; i++) {
+            put("hot");
+            StoreFixtures.apply(store, StoreFixtures.delete("hot"));
+            put("hot");
+        }
+        List<KeyTreePage.Entry> parts = measure(tree(Span.ALL), 0);
+        assertThat(parts).extracting(KeyTreePage.Entry::liveBytes).containsExactly(0L, 0L, 260L);
+        assertThat(bytes(parts)).isEqualTo(store.bytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2_000, 20_000})
+    void listCostsItsEntries(int keys) {
+        for (int i = 0; i < keys; i++) {
+            put(i % 4 + "/" + i);
+        }
+        store.commit(new WriteBatch());
+        tree(Span.ALL).list(Span.ALL, 0, 0, () -> false);
+        engine.recordsRead = 0;
+        assertThat(requireNonNull(tree(Span.ALL).list(Span.ALL, 0, 0, () -> false)).entries())
+                .hasSize(4)
+                .allMatch(entry -> entry.keys() == keys / 4);
+        assertThat(engine.recordsRead).isLessThan(4 * 256);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4, 1024})
+    void endsAPageAtItsLimitsOrWhenCancelled(int keyBytes) {
+        for (int i = 1000; i <= 2000; i++) {
+            put(i + "x".repeat(keyBytes - 4));
+        }
+        KeyTree tree = tree(Span.ALL);
+        assertThat(requireNonNull(tree.list(Span.ALL, 0, Long.MAX_VALUE, () -> false)).entries())
+                .hasSize(keyBytes == 4 ? 1000 : 64)
+                .hasSameSizeAs(steps(tree, 0).getFirst().entries());
+        assertThat(requireNonNull(tree.list(Span.ALL, 0, 0, () -> true)).entries()).isEmpty();
+    }
+
+    @Test
+    void boundsAStepOverUncollectedKeys() {
+        for (int i = 0; i < 5000; i++) {
+            put("a/" + i);
+        }
+        StoreFixtures.apply(store, DeleteRange.of(Span.ALL));
+        put("b");
+        StoreFixtures.apply(store, new Compact(store.revision()));
+        assertThat(steps(tree(Span.ALL), 0))
+                .extracting(step -> step.entries().size())
+                .containsExactly(0, 1);
+    }
+}
