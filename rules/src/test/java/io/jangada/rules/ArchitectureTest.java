@@ -123,8 +123,11 @@ final class ArchitectureTest {
                 JavaClass.Predicates.resideInAPackage("io.jangada.kv.engine")
                         .or(JavaClass.Predicates.simpleName("SpaceReclaimer"));
         JavaClasses classes = ProjectModule.KV.classes();
+        // Readers write to the index too. Its lock is never held across a read of the engine.
+        DescribedPredicate<JavaClass> index = JavaClass.Predicates.simpleName("CountedIndex");
+        ArchitectureRules.pureWithLocks().check(classes.that(index));
         ArchitectureRules.pureWithReaders()
-                .check(classes.that(DescribedPredicate.not(storagePort)));
+                .check(classes.that(DescribedPredicate.not(storagePort.or(index))));
         ArchitectureRules.pureWithFutures().check(classes.that(storagePort));
     }
 

@@ -128,9 +128,14 @@ public final class RangeLoad implements AutoCloseable {
                     .forEach(
                             number -> addPut(puts, ByteString.copyFromUtf8(LOCK + number), number));
             kv().txn(puts.build());
-        // One large delete would enlarge a buffer that etcd 3.4 copies for every later read.
-RangeRequest.Builder all = under(LOCK);
-kv().deleteRange(DeleteRangeRequest.newBuilder().setKey(all.getKey()).setRangeEnd(all.getRangeEnd()).build()); }
+            // One large delete would enlarge a buffer that etcd 3.4 copies for every later read.
+            RangeRequest.Builder all = under(LOCK);
+            kv().deleteRange(
+                            DeleteRangeRequest.newBuilder()
+                                    .setKey(all.getKey())
+                                    .setRangeEnd(all.getRangeEnd())
+                                    .build());
+        }
     }
 
     public void listInPages() {

@@ -5,8 +5,6 @@ import io.jangada.kv.internal.mvcc.KeyInterval;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.concurrent.atomic.AtomicReferenceArray;
-
 /**
  * The keys that remain of recent paged lists, so that a next page counts nothing. A count at a
  * complete revision never changes. Holds at most 150 KiB. Thread-safe.
@@ -17,13 +15,14 @@ public final class CountCache {
 
     private record Entry(KeyInterval keys, long revision, long count) {}
 
-    private final AtomicReferenceArray<@Nullable Entry> slots = new AtomicReferenceArray<>(SLOTS);
+    /** Entries are immutable, so a race only loses one. */
+    private final @Nullable Entry[] slots = new @Nullable Entry[SLOTS];
 
     CountCache() {}
 
     /** Returns the count, or {@link BlockTree#UNKNOWN}. */
     public long get(KeyInterval keys, long revision) {
-        Entry entry = slots.get(slot(keys, revision));
+        Entry entry = slots[slot(keys, revision)];
         return entry != null && entry.revision == revision && entry.keys.equals(keys)
                 ? entry.count
                 : BlockTree.UNKNOWN;
@@ -32,7 +31,7 @@ public final class CountCache {
     public void put(KeyInterval keys, long revision, long count) {
         Key end = keys.end();
         if (keys.start().size() + (end == null ? 0 : end.size()) <= KEY_BYTES_MAX) {
-            slots.set(slot(keys, revision), new Entry(keys, revision, count));
+            slots[slot(keys, revision)] = new Entry(keys, revision, count);
         }
     }
 
