@@ -51,6 +51,7 @@ final class RocksDbEngine implements StorageEngine {
     private final LongKeyLimit longKeys;
     private final KeyFileSizer keyFiles;
     private final SmallFileMerger merger;
+    private final BatchEncoder batches;
     private final RocksDbReader reader;
     private final RocksDbReader cachedReader;
     private final AtomicReference<@Nullable EngineException> failure = new AtomicReference<>();
@@ -79,6 +80,7 @@ final class RocksDbEngine implements StorageEngine {
         this.longKeys = new LongKeyLimit(database, owner.memoryBytes());
         this.keyFiles = new KeyFileSizer(database, owner.memoryBytes());
         this.merger = new SmallFileMerger(database, space);
+        this.batches = new BatchEncoder(database);
         this.database = database;
         this.owner = owner;
         this.reader = new RocksDbReader(database, database.reading, this::record);
@@ -178,15 +180,7 @@ final class RocksDbEngine implements StorageEngine {
             space.measure();
         }
         callWhenSpaceIsFree(() -> {
-            try (var converted = new org.rocksdb.WriteBatch()) {
-                for (WriteBatch.Write write : batch.writes()) {
-                    byte[] value = write.value();
-                    if (value == null) {
-                        converted.delete(database.family(write.table()), write.key());
-                    } else {
-                        converted.put(database.family(write.table()), write.key(), value);
-                    }
-                }
+            try (var converted = batches.encode(batch)) {
                 database.db.write(database.writing, converted);
             }
         });

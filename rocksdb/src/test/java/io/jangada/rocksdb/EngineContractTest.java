@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.ByteBuffer;
@@ -78,6 +79,27 @@ class EngineContractTest {
         assertThat(engine.get(Table.VALUES, bytes("a"))).isEmpty();
         assertThat(engine.cached().get(Table.KEYS, bytes("a"))).isEqualTo(bytes("2"));
         assertThat(engine.get(Table.CHANGES, bytes("a"))).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2_000})
+    void keepsRecordsOfEachLengthAmongFewOrManyDeletes(int deletes) {
+        List<Integer> lengths = List.of(0, 1, 127, 128, 16_383, 16_384);
+        put(engine, "gone0", "old");
+        WriteBatch batch = new WriteBatch();
+        List<String> expected = new ArrayList<>();
+        for (Table table : Table.values()) {
+            for (int length : lengths) {
+                batch.put(table, bytes("k".repeat(length)), bytes("v".repeat(length)));
+                expected.add(table + " " + "k".repeat(length) + "=" + "v".repeat(length));
+            }
+        }
+        for (int i = 0; i < deletes; i++) {
+            batch.delete(Table.KEYS, bytes("gone" + i));
+        }
+        engine.write(batch);
+
+        assertThat(contents(engine)).isEqualTo(expected);
     }
 
     @Test

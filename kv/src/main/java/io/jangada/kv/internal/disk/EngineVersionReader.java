@@ -79,8 +79,12 @@ public final class EngineVersionReader implements VersionReader {
         HeadCache.Entry seen = cache.entry(slot);
         StoredVersion head = HeadCache.head(seen, key);
         if (head == null) {
+            if (cache.isAbsent(seen, key)) {
+                return null;
+            }
             byte[] record = engine.get(Table.KEYS, Records.headKey(key));
             if (record == null) {
+                cache.markAbsent(seen, key);
                 return null;
             }
             head = records.version(key, record);
@@ -241,6 +245,12 @@ public final class EngineVersionReader implements VersionReader {
             throw missing("a key that was written in revision " + version.modRevision());
         }
         return records.version(version.key(), record);
+    }
+
+    /** Reads the version that {@code successor} replaced; null if it is not stored. */
+    @Nullable StoredVersion readReplaced(StoredVersion successor) {
+        byte[] record = engine.get(Table.KEYS, Records.historyKey(successor));
+        return record == null ? null : records.version(successor.key(), record);
     }
 
     /** Reads the key and the numbers of the version at {@code position}. */

@@ -124,6 +124,9 @@ public final class EngineVersionStorage implements VersionStorage {
             versionRecords.undo(uncommitted, commit, buffered, corruption);
         }
         hasUncommittedRecords = uncommitted.peek() != null;
+        if (writable) {
+            buffer.setStoredChangesEnd(firstUncommitted);
+        }
     }
 
     /** Whether the engine has no record of a store. It may have records of the store's owner. */

@@ -56,12 +56,18 @@ public final class HeadCache {
         }
     }
 
+    /** A key that has no head for as long as its slot holds {@code seen}. */
+    private record Absence(Key key, @Nullable Entry seen) {}
+
     private final @Nullable Entry[] slots;
     private final long bytesMax;
     private volatile long bytes;
 
     /** The clock hand. A race only changes what is evicted. */
     private int hand;
+
+    /** The last key that was not found. A race only costs a lookup. */
+    private @Nullable Absence absence;
 
     public HeadCache(long capacityBytes) {
         slots = new @Nullable Entry[Math.clamp(capacityBytes / BYTES_PER_SLOT, 1, SLOTS_MAX)];
@@ -96,6 +102,19 @@ public final class HeadCache {
         if (admitted != null && replace(slot, seen, with(seen, head.key(), admitted))) {
             evict();
         }
+    }
+
+    /** Remembers one missing key, because the compare and the put of a create both look for it. */
+    void markAbsent(@Nullable Entry seen, Key key) {
+        if (key.size() <= bytesMax / ENTRIES_MIN) {
+            absence = new Absence(key, seen);
+        }
+    }
+
+    /** Whether {@code key}, whose slot holds {@code list}, is known to have no head. */
+    boolean isAbsent(@Nullable Entry list, Key key) {
+        Absence last = absence;
+        return last != null && last.seen == list && last.key.equals(key);
     }
 
     /**
@@ -156,6 +175,10 @@ public final class HeadCache {
     private boolean replace(int slot, @Nullable Entry old, @Nullable Entry list) {
         if (!SLOT.compareAndSet(slots, slot, old, list == null ? new Entry(null, null) : list)) {
             return false;
+        }
+        Absence last = absence;
+        if (last != null && old != null && last.seen == old) {
+            absence = null; // It would keep evicted values on the heap.
         }
         long unused = (long) BYTES.getAndAdd(this, costOfAll(list) - costOfAll(old));
         return true;

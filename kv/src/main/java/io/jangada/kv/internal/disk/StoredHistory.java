@@ -34,6 +34,14 @@ record StoredHistory(EngineVersionReader reader, StoredVersion newest) implement
         if (!newest.hasPrevious()) {
             return null;
         }
+        if (newest.modRevision() == end.revision()) {
+            // Unless this revision wrote the key twice, a get finds the version without an
+            // iterator.
+            StoredVersion replaced = reader.readReplaced(newest);
+            if (replaced != null && isBefore(replaced, end)) {
+                return replaced;
+            }
+        }
         StoredVersion first = next(replacedFrom(end).startWith(1));
         return isBefore(first, end) ? first : null;
     }

@@ -34,8 +34,37 @@ public final class WriteBuffer {
 
     private final StorageEngine engine;
     private final long bytesMax;
-    private volatile List<ConcurrentSkipListMap<byte[], byte[]>> tables = emptyTables();
+    private volatile Contents contents = new Contents(emptyTables(), null);
     private long bytes;
+
+    /**
+     * @param storedChangesEnd all changes from this key on are in {@code tables}; null if unknown
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Contents(
+            List<ConcurrentSkipListMap<byte[], byte[]>> tables,
+            byte @Nullable [] storedChangesEnd) {
+
+        @SuppressWarnings("EnumOrdinal")
+        ConcurrentSkipListMap<byte[], byte[]> of(Table table) {
+            return tables.get(table.ordinal());
+        }
+
+        boolean hasAllFrom(Table table, byte[] from) {
+            return table == Table.CHANGES
+                    && storedChangesEnd != null
+                    && Arrays.compareUnsigned(from, storedChangesEnd) >= 0;
+        }
+
+        Contents afterWrite() {
+            var last = of(Table.CHANGES).lastEntry();
+            return new Contents(
+                    emptyTables(),
+                    last != null && hasAllFrom(Table.CHANGES, last.getKey())
+                            ? Arrays.copyOf(last.getKey(), last.getKey().length + 1)
+                            : storedChangesEnd);
+        }
+    }
 
     public WriteBuffer(StorageEngine engine, long bytesMax) {
         this.engine = engine;
@@ -48,9 +77,16 @@ public final class WriteBuffer {
         return empty;
     }
 
-    @SuppressWarnings("EnumOrdinal")
     private ConcurrentSkipListMap<byte[], byte[]> of(Table table) {
-        return tables.get(table.ordinal());
+        return contents.of(table);
+    }
+
+    /**
+     * Declares that the engine has no change from {@code end} on. Watchers that keep up then read
+     * the buffer alone.
+     */
+    public void setStoredChangesEnd(byte[] end) {
+        contents = new Contents(contents.tables, end);
     }
 
     public void put(Table table, byte[] key, byte[] value) {
@@ -95,7 +131,7 @@ public final class WriteBuffer {
                     });
         }
         engine.write(batch);
-        tables = emptyTables();
+        contents = contents.afterWrite();
         bytes = 0;
     }
 
@@ -141,9 +177,13 @@ public final class WriteBuffer {
                 if (to != null && Arrays.compareUnsigned(from, to) >= 0) {
                     return;
                 }
-                var buffered = to == null ? of(table).tailMap(from) : of(table).subMap(from, to);
+                Contents now = contents;
+                var buffered =
+                        to == null ? now.of(table).tailMap(from) : now.of(table).subMap(from, to);
                 Merge merge = new Merge(buffered.entrySet().iterator(), visitor);
-                stored.scan(table, from, to, merge);
+                if (!now.hasAllFrom(table, from)) {
+                    stored.scan(table, from, to, merge);
+                }
                 merge.visitRest();
             }
 
