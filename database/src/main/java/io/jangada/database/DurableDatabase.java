@@ -446,10 +446,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     public Loader restorer(int clusterVersion) {
         converter.cancel();
         salvager.cancel();
-        if (restorer != null) {
-            restorer.close();
-            restorer = null;
-        }
+        abortImport();
         if (clusterVersion < ENGINE_CLUSTER_VERSION && current == null) {
             return database.restorer();
         }
@@ -462,6 +459,20 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
                             switchTo(engine, auth, Origin.RESTORE);
                         });
         return restorer;
+    }
+
+    /** The commit that activates a new engine also makes it durable. */
+    @Override
+    public boolean canImport(int clusterVersion) {
+        return clusterVersion >= ENGINE_CLUSTER_VERSION;
+    }
+
+    @Override
+    public void abortImport() {
+        if (restorer != null) {
+            restorer.close();
+            restorer = null;
+        }
     }
 
     /** See {@link Database#store}. Any thread may call this. A conversion also replaces it. */

@@ -130,6 +130,22 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
     }
 
     /**
+     * Whether a new member may <em>import</em> a snapshot of this cluster version: pass it to
+     * {@link #restorer(int)} while it arrives, and keep no copy. The restored state must then be
+     * durable when the {@link #commit} after {@link Loader#end} returns, and whenever {@link #open}
+     * finds it. Any thread may call this.
+     */
+    default boolean canImport(int clusterVersion) {
+        return false;
+    }
+
+    /**
+     * Deletes what the restorer of an unfinished {@linkplain #canImport import} has written. The
+     * machine continues with its old state.
+     */
+    default void abortImport() {}
+
+    /**
      * Captures the state for a follower, in place of {@link #snapshot}, which then serves only
      * {@link Node#snapshot}. A machine overrides this if it has a faster form for its own kind,
      * such as its files. Its restorer must accept both forms.

@@ -19,6 +19,7 @@ import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.MessageSender;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
+import io.jangada.node.internal.queue.SnapshotImport;
 import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.node.internal.session.SessionReply;
 import io.jangada.node.internal.snapshot.SnapshotExporter;
@@ -243,6 +244,13 @@ public final class Member<R> {
                         inbox,
                         wakes.snapshot(),
                         exporter);
+        if (machine instanceof DurableStateMachine<R> durable
+                && applier.stored().index() == 0
+                && durable.canImport(ClusterVersion.LATEST)) {
+            SnapshotImport shared = new SnapshotImport(wakes.apply(), wakes.snapshot());
+            applier.allowImport(shared, durable);
+            snapshotWorker.allowImport(shared);
+        }
         this.context =
                 new MemberContext<>(
                         config,

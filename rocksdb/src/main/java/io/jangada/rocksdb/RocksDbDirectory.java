@@ -312,8 +312,8 @@ public final class RocksDbDirectory implements EngineDirectory {
 
     /**
      * Deletes the engine that was set aside, and then a damaged active one, if an import is about
-     * to fill the disk. A member imports only a snapshot that it has stored and verified, and
-     * imports it again after a crash.
+     * to fill the disk. A member with a log imports only a snapshot that it has stored and
+     * verified, and imports it again after a crash.
      */
     void makeRoomForImport() {
         if (hasRoomForImport()) {

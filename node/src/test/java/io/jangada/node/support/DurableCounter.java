@@ -38,6 +38,11 @@ public final class DurableCounter implements DurableStateMachine<Long> {
         public boolean seekable = true;
         public boolean unreadable;
 
+        /** Whether the machine imports snapshots, and flushes each commit for that. */
+        public boolean imports;
+
+        public int importsFromVersion = 1;
+
         /** Until a restore, the machine reports damage and fails at {@link #READS_DAMAGE}. */
         public boolean damaged;
 
@@ -70,6 +75,7 @@ public final class DurableCounter implements DurableStateMachine<Long> {
     public int batchCommandsMax = Integer.MAX_VALUE;
 
     public int largestBatch;
+    public int abortedImports;
     private int batchCommands;
 
     public DurableCounter(Counter counter, Storage storage) {
@@ -90,6 +96,10 @@ public final class DurableCounter implements DurableStateMachine<Long> {
             throw new AssertionError("unexpected commit of " + position);
         }
         storage.written = new State(position, counter.sum, new TreeMap<>(results));
+        if (storage.imports && !storage.flushStalled) {
+            storage.flushed = storage.written;
+            flushing = null;
+        }
     }
 
     @Override
@@ -241,6 +251,16 @@ public final class DurableCounter implements DurableStateMachine<Long> {
             counter.openSnapshots--;
             counter.onSnapshotStep.accept("close");
         }
+    }
+
+    @Override
+    public boolean canImport(int clusterVersion) {
+        return storage.imports && clusterVersion >= storage.importsFromVersion;
+    }
+
+    @Override
+    public void abortImport() {
+        abortedImports++;
     }
 
     @Override

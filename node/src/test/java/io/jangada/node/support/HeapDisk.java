@@ -39,6 +39,8 @@ public final class HeapDisk implements Disk {
     /** The number of attempts to create a file. */
     public int creates;
 
+    public long writtenBytes;
+
     /** Returns the content of a file, which the caller may modify. */
     public byte[] bytes(String name) {
         return Objects.requireNonNull(files.get(name));
@@ -81,6 +83,7 @@ public final class HeapDisk implements Disk {
 
     @Override
     public void write(String file, long position, ByteBuffer bytes) throws IOException {
+        writtenBytes += bytes.remaining();
         if (bootsFailing && file.equals(BootFile.FILE)) {
             throw new IOException("input/output error");
         }

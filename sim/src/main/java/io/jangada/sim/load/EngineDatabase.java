@@ -100,6 +100,16 @@ public record EngineDatabase(DurableDatabase database, Checker checker, Choice c
     }
 
     @Override
+    public boolean canImport(int clusterVersion) {
+        return database.canImport(clusterVersion);
+    }
+
+    @Override
+    public void abortImport() {
+        database.abortImport();
+    }
+
+    @Override
     public Loader restorer(int clusterVersion) {
         checker.onRestoreStarted();
         Loader restorer = database.restorer(clusterVersion);

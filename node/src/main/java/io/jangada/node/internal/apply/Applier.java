@@ -12,6 +12,7 @@ import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
+import io.jangada.node.internal.queue.SnapshotImport;
 import io.jangada.node.internal.session.MissingCodecException;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.EntryContent;
@@ -19,6 +20,7 @@ import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.Snapshot;
 
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +91,12 @@ public final class Applier<R> implements Part {
 
     /** The restorer of the snapshot that is being restored, or null. */
     private @Nullable Loader restorer;
+
+    /** Null unless an import is possible or under way. */
+    private @Nullable ImportLoader importLoader;
+
+    /** The index of the snapshot that the state machine has imported, or 0. */
+    private long importedIndex;
 
     /**
      * The restores that are queued or running. The driver counts them up, so none can start while
@@ -165,6 +173,19 @@ public final class Applier<R> implements Part {
         this.clock = clock;
         this.turnNanosMax = turnNanosMax;
         this.wake = wake;
+    }
+
+    /** Call this before the first turn, and only if {@code target} is empty. */
+    public void allowImport(SnapshotImport shared, DurableStateMachine<R> target) {
+        importLoader =
+                new ImportLoader(
+                        shared,
+                        target,
+                        own,
+                        snapshot -> {
+                            commitRestored(snapshot);
+                            importedIndex = snapshot.lastIncludedIndex();
+                        });
     }
 
     /** Queues committed payloads, the first of which has index {@code first}. Driver thread. */
@@ -284,7 +305,7 @@ public final class Applier<R> implements Part {
 
     /** Whether the state is that between two batches. */
     private boolean isStateWhole() {
-        return restorer == null && !damage.isHalted();
+        return restorer == null && !damage.isHalted() && importedIndex <= lastApplied;
     }
 
     /**
@@ -326,6 +347,10 @@ public final class Applier<R> implements Part {
         cutShort = false;
         turnStartNanos = clock.now();
         try {
+            if (importLoader != null && importLoader.stage() != SnapshotImport.Stage.UNUSED) {
+                backups.serve(lastApplied, true);
+                return continueImport(importLoader) || worked;
+            }
             while (!cutShort && step()) {
                 worked = true;
                 cutShort = isTurnOver() && !queue.isEmpty();
@@ -361,6 +386,30 @@ public final class Applier<R> implements Part {
             throw thrown;
         }
         return worked;
+    }
+
+    /**
+     * Takes the place of all other work. An imported state is published by the driver's restore, so
+     * that the applied index never passes the core's commit index.
+     */
+    private boolean continueImport(ImportLoader loader) {
+        switch (loader.stage()) {
+            case ABANDONED -> {
+                setActivity(Activity.MAINTAINING, lastApplied);
+                loader.discard();
+            }
+            case COMMITTED -> {
+                if (!discardIfSuperseded()) {
+                    return false;
+                }
+            }
+            default -> {
+                setActivity(Activity.LOADING, loader.index());
+                return loader.advance(lastApplied == 0 && queue.isEmpty());
+            }
+        }
+        importLoader = null;
+        return true;
     }
 
     private boolean isTurnOver() {
@@ -436,6 +485,10 @@ public final class Applier<R> implements Part {
 
     private boolean restoreNextChunk(SnapshotChunkQueue chunks, long bytesBefore) {
         setActivity(Activity.LOADING, chunks.index());
+        if (chunks.index() == importedIndex && lastApplied == 0) {
+            publishRestored(chunks, bytesBefore);
+            return true;
+        }
         if (restorer == null) {
             restorer = SnapshotEnvelope.unwrap(own, adapter.restorer(chunks));
         }
@@ -449,17 +502,25 @@ public final class Applier<R> implements Part {
         }
         restorer.end();
         restorer = null;
-        entries.onRestored(chunks.snapshot());
+        commitRestored(chunks.snapshot());
+        publishRestored(chunks, bytesBefore);
+        return true;
+    }
+
+    private void commitRestored(Snapshot snapshot) {
+        entries.onRestored(snapshot);
         capture.onRestored();
+        machine.applied(snapshot.lastIncludedIndex());
+    }
+
+    private void publishRestored(SnapshotChunkQueue chunks, long bytesBefore) {
         queue.remove();
-        machine.applied(chunks.index());
         lastApplied = chunks.index();
         damage.onRestored();
         pendingRestores.decrementAndGet();
         entries.onPublished();
         inbox.report(new DriverInbox.EntriesApplied(lastApplied, bytesBefore - reportedBytes));
         reportedBytes = bytesBefore;
-        return true;
     }
 
     private void takeRequestedSnapshots() {

@@ -85,9 +85,14 @@ public final class CommitDispatcher<R> {
      * committed.
      */
     public void awaitRestore(long index) {
-        paused = true;
+        pause();
         commitIndex = index;
         dispatchedIndex = index;
+    }
+
+    /** Passes nothing on until a snapshot is restored. */
+    public void pause() {
+        paused = true;
     }
 
     public void setHeld(boolean hold) {

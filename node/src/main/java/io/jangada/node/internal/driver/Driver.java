@@ -347,6 +347,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
             case DriverInbox.RepairEvent repair -> repairs.onEvent(repair);
             case DriverInbox.SnapshotWritten(var index) -> snapshots.onWritten(index);
             case DriverInbox.SnapshotCorrupt(var where) -> snapshots.saver().onCorrupt(where);
+            case DriverInbox.SnapshotImported(var one) -> snapshots.installer().onImported(one);
             case DriverInbox.SnapshotDownloaded(var one) -> repairs.onDownloaded(one, turnNanos);
             case DriverInbox.SendRequested(var to, var message, var payloads) ->
                     member.sender().send(to, message, payloads);

@@ -143,6 +143,9 @@ public final class DriverInbox implements Transport.Receiver {
     /** A downloaded snapshot is durable. */
     public record SnapshotDownloaded(Snapshot snapshot) implements Event {}
 
+    /** The state machine has the snapshot whose {@link SnapshotDownloaded} follows. */
+    public record SnapshotImported(Snapshot snapshot) implements Event {}
+
     /** A chunk request or response that the snapshot worker wants sent. */
     public record SendRequested(ServerId to, Message message, List<Payload> payloads)
             implements Event {}

@@ -78,4 +78,9 @@ public final class SnapshotChunkQueue {
     public boolean isDrained() {
         return ended && chunks.isEmpty();
     }
+
+    /** Drops the chunks that the consumer will not take. */
+    public void clear() {
+        chunks.clear();
+    }
 }

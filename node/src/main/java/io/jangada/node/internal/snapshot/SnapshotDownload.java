@@ -14,23 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The download of one snapshot from peers. It fetches the manifest, then the missing chunks, and
- * finally verifies and publishes the file. Chunks that are on disk outlive this object and the
- * process, so a download can resume.
+ * A download into a snapshot file. It fetches the manifest, then the missing chunks, and finally
+ * verifies and publishes the file. Chunks that are on disk outlive this object and the process, so
+ * a download can resume.
  */
-final class SnapshotDownload {
-    enum DownloadState {
-        /** Work was done, and more is ready. */
-        BUSY,
-        /** The download waits for a response. */
-        WAITING,
-        /** The snapshot is complete and durable. */
-        DONE,
-        /** No peer has the snapshot, or the storage has failed. */
-        ABORTED,
-        /** The disk has no room for the snapshot. */
-        DISK_FULL
-    }
+final class SnapshotDownload extends Download {
 
     private enum DownloadPhase {
         REQUESTING_MANIFEST,
@@ -40,7 +28,7 @@ final class SnapshotDownload {
     }
 
     private final Snapshots files;
-    final ChunkScheduler scheduler;
+
     private @Nullable Manifest manifest;
     private DownloadPhase phase = DownloadPhase.REQUESTING_MANIFEST;
     private @Nullable DownloadState finalState;
@@ -49,15 +37,16 @@ final class SnapshotDownload {
     private final boolean durable;
 
     SnapshotDownload(Snapshots files, ChunkScheduler scheduler, boolean durable) {
+        super(scheduler);
         this.durable = durable;
         this.files = files;
-        this.scheduler = scheduler;
     }
 
     private int inFlightMax() {
         return durable ? ChunkScheduler.DURABLE_IN_FLIGHT_MAX : ChunkScheduler.IN_FLIGHT_MAX;
     }
 
+    @Override
     SnapshotWorker.DownloadProgress progress() {
         Manifest wanted = manifest;
         return wanted == null || phase != DownloadPhase.FETCHING_CHUNKS
@@ -65,30 +54,14 @@ final class SnapshotDownload {
                 : new SnapshotWorker.DownloadProgress(files.received(), wanted.bytes());
     }
 
-    /**
-     * Whether the state machine has reached this snapshot's index through log entries, as the given
-     * local snapshot shows. The download must then end: its sources may be gone, and no leader
-     * offers a newer snapshot to a member that needs none.
-     */
-    boolean isSupersededBy(Snapshot local) {
-        return scheduler.snapshot.lastIncludedIndex() <= local.lastIncludedIndex();
-    }
-
-    /**
-     * Whether the download has stalled, so that another may replace it. Phases that only do local
-     * I/O expect no responses and never count as stalled.
-     */
+    @Override
     boolean isStuck(long now) {
         return (phase == DownloadPhase.REQUESTING_MANIFEST
                         || phase == DownloadPhase.FETCHING_CHUNKS)
                 && scheduler.isStuck(now);
     }
 
-    /**
-     * Does the next piece of work.
-     *
-     * @param mayRequest whether the rate limit allows more requests now
-     */
+    @Override
     DownloadState advance(long now, boolean mayRequest) {
         if (finalState != null) {
             return finalState;
@@ -149,9 +122,7 @@ final class SnapshotDownload {
         return files.finish() == Outcome.MORE ? DownloadState.BUSY : DownloadState.ABORTED;
     }
 
-    /**
-     * Handles a response. One without a payload means that {@code from} does not have the snapshot.
-     */
+    @Override
     void onResponse(ServerId from, long offset, List<Payload> payloads) {
         if (!scheduler.onResponse(offset)) {
             return;

@@ -9,6 +9,9 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Status;
 
+import org.jspecify.annotations.Nullable;
+
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,6 +20,8 @@ import java.util.List;
  * behind or the state is lost. Owned by the driver.
  */
 public final class SnapshotInstaller {
+    private static final System.Logger LOG = System.getLogger(SnapshotCoordinator.class.getName());
+
     private enum State {
         /** The state machine has, or is restoring, the content of the core's snapshot. */
         PRESENT,
@@ -38,6 +43,9 @@ public final class SnapshotInstaller {
     private long unregisteredIndex;
 
     private volatile long neededIndex;
+
+    /** The snapshot that the state machine has imported, until the core has committed it. */
+    private @Nullable Snapshot imported;
 
     SnapshotInstaller(
             SnapshotContext context,
@@ -90,7 +98,16 @@ public final class SnapshotInstaller {
     public void fetch(Output.FetchSnapshot output) {
         List<ServerId> others = new ArrayList<>(output.snapshot().members().all());
         others.remove(context.config().self());
-        context.worker().download(output.from(), output.snapshot(), others);
+        boolean empty = raft.status().lastLogIndex() == 0;
+        long importBytesMax = empty ? context.journal().usableBytes() : 0;
+        context.worker().download(output.from(), output.snapshot(), others, importBytesMax);
+    }
+
+    /** The state machine is now ahead of the core, and takes no entry up to the snapshot. */
+    public void onImported(Snapshot snapshot) {
+        imported = snapshot;
+        commitDispatcher.pause();
+        LOG.log(Level.INFO, "imported the snapshot at index " + snapshot.lastIncludedIndex());
     }
 
     /**
@@ -112,6 +129,9 @@ public final class SnapshotInstaller {
     }
 
     void registerDownloaded(Status status) {
+        if (imported != null && imported.lastIncludedIndex() <= status.commitIndex()) {
+            restoreState(imported); // The log got these entries meanwhile.
+        }
         if (unregisteredIndex > 0 && unregisteredIndex <= status.commitIndex()) {
             if (unregisteredIndex > status.snapshotIndex()
                     && unregisteredIndex >= status.firstLogIndex() - 1) {
@@ -147,11 +167,14 @@ public final class SnapshotInstaller {
         load(snapshot);
     }
 
-    /** Restores the state machine from a snapshot on disk. */
+    /** Restores the state machine from a snapshot on disk, unless it has imported that one. */
     private void load(Snapshot snapshot) {
         SnapshotChunkQueue chunks =
                 new SnapshotChunkQueue(snapshot, context.applier()::wake, context.worker()::wake);
         context.applier().restore(chunks);
-        context.worker().restore(chunks);
+        if (imported == null || imported.lastIncludedIndex() != chunks.index()) {
+            context.worker().restore(chunks);
+        }
+        imported = null;
     }
 }

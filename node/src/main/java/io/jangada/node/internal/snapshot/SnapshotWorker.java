@@ -7,6 +7,7 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.internal.apply.SnapshotGuard;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
+import io.jangada.node.internal.queue.SnapshotImport;
 import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Payload;
 import io.jangada.node.storage.Snapshots;
@@ -65,7 +66,8 @@ public final class SnapshotWorker implements Part {
     private record WriteTask(Snapshot snapshot, Bytes members, Image image, boolean checkpoint)
             implements Task {}
 
-    private record DownloadTask(ServerId leader, Snapshot snapshot, List<ServerId> others)
+    private record DownloadTask(
+            ServerId leader, Snapshot snapshot, List<ServerId> others, long importBytesMax)
             implements Droppable {}
 
     private record ChunkRequest(ServerId from, Message.FetchSnapshot request)
@@ -92,7 +94,10 @@ public final class SnapshotWorker implements Part {
     private final RateLimiter writeLimiter;
     private final RateLimiter downloadLimiter = new RateLimiter(DOWNLOAD_NANOS_PER_SECOND);
     private @Nullable ActiveWrite activeWrite;
-    private @Nullable SnapshotDownload download;
+    private @Nullable Download download;
+
+    /** Null unless the state machine was empty at the start, and can import a snapshot. */
+    private @Nullable SnapshotImport snapshotImport;
 
     /** The snapshot that is being streamed to the applier. */
     private @Nullable SnapshotChunkQueue activeRestore;
@@ -174,6 +179,11 @@ public final class SnapshotWorker implements Part {
         return new Snapshot(manifest.index(), manifest.term(), Payload.members(manifest.members()));
     }
 
+    /** Call this before the first turn. */
+    public void allowImport(SnapshotImport shared) {
+        snapshotImport = shared;
+    }
+
     // The driver calls the following methods.
 
     /**
@@ -202,7 +212,12 @@ public final class SnapshotWorker implements Part {
      * Downloads a snapshot, trying {@code others} before the leader. A repeated call is harmless.
      */
     public void download(ServerId leader, Snapshot snapshot, List<ServerId> others) {
-        submit(new DownloadTask(leader, snapshot, others));
+        download(leader, snapshot, others, 0);
+    }
+
+    /** Likewise, but tries to import a snapshot of at most {@code importBytesMax}. */
+    void download(ServerId leader, Snapshot snapshot, List<ServerId> others, long importBytesMax) {
+        submit(new DownloadTask(leader, snapshot, others, importBytesMax));
     }
 
     public void onChunkRequest(ServerId from, Message.FetchSnapshot request) {
@@ -377,7 +392,7 @@ public final class SnapshotWorker implements Part {
     private void startWrite(WriteTask write) {
         boolean isNew = files.isNewer(write.snapshot.lastIncludedIndex(), write.checkpoint);
         if (download != null && download.isSupersededBy(write.snapshot)) {
-            download = null;
+            cancelDownload();
         }
         if (activeWrite != null || download != null || !isNew) {
             write.image.close();
@@ -446,6 +461,9 @@ public final class SnapshotWorker implements Part {
     }
 
     private void startDownload(DownloadTask fetch, long now) {
+        if (download != null && download.isCommitting()) {
+            return;
+        }
         Snapshot wanted = fetch.snapshot;
         if (files.manifest(wanted.lastIncludedIndex(), wanted.lastIncludedTerm()) != null) {
             inbox.report(new DriverInbox.SnapshotDownloaded(wanted));
@@ -473,29 +491,47 @@ public final class SnapshotWorker implements Part {
         var scheduler =
                 new ChunkScheduler(
                         wanted, fetch.leader, fetch.others, policy.fetchTimeout(), inbox, now);
-        download = new SnapshotDownload(files, scheduler, exporter != null);
+        cancelDownload();
+        if (snapshotImport != null
+                && snapshotImport.stage() == SnapshotImport.Stage.UNUSED
+                && fetch.importBytesMax > 0
+                && newest == null) {
+            download = new ImportDownload(files, scheduler, snapshotImport, fetch.importBytesMax);
+        } else {
+            download = new SnapshotDownload(files, scheduler, exporter != null);
+        }
     }
 
-    private boolean continueDownload(SnapshotDownload current, long now) {
+    private void cancelDownload() {
+        if (download != null) {
+            download.cancel();
+            download = null;
+        }
+    }
+
+    private boolean continueDownload(Download current, long now) {
         // A durable state may be so large that the follower must not fall further behind.
         boolean mayRequest = downloadLimiter.refillAndCheck(now) || exporter != null;
-        SnapshotDownload.DownloadState state = current.advance(now, mayRequest);
+        Download.DownloadState state = current.advance(now, mayRequest);
         switch (state) {
             case BUSY, WAITING -> {}
             case DONE -> {
                 download = null;
                 diskFull = false;
+                if (current instanceof ImportDownload) {
+                    inbox.report(new DriverInbox.SnapshotImported(current.scheduler.snapshot));
+                }
                 inbox.report(new DriverInbox.SnapshotDownloaded(current.scheduler.snapshot));
             }
-            case ABORTED -> download = null;
+            case ABORTED -> cancelDownload();
             case DISK_FULL -> {
-                download = null;
+                cancelDownload();
                 diskFull = true;
                 diskFullDownloads = diskFullDownloads() + 1;
                 diskFullAtNanos = now;
             }
         }
-        return state == SnapshotDownload.DownloadState.BUSY;
+        return state == Download.DownloadState.BUSY;
     }
 
     private void storeChunk(

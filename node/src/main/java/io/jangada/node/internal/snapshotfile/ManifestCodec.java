@@ -33,7 +33,7 @@ public final class ManifestCodec {
     }
 
     /** Whether {@code contents} have the size and checksum of chunk {@code number}. */
-    static boolean matchesChunk(Manifest manifest, int number, ByteBuffer contents) {
+    public static boolean matchesChunk(Manifest manifest, int number, ByteBuffer contents) {
         return contents.remaining() == manifest.chunkSize(number)
                 && crc(contents) == manifest.checksums().get(number);
     }

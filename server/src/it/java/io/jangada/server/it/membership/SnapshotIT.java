@@ -78,7 +78,9 @@ final class SnapshotIT {
             joiner.awaitServing();
 
             assertThat(MetricsScraper.read(joiner.endpoint(), "jangada_store_on_disk")).isOne();
-            assertThat(joiner.log()).doesNotContain("moving the store");
+            assertThat(joiner.log())
+                    .contains("imported the snapshot")
+                    .doesNotContain("moving the store");
             WriteAudit.check(load, List.of(CLUSTER.client(0), joiner.client()));
         }
     }

@@ -398,6 +398,17 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     }
 
     @Override
+    public boolean canImport(int clusterVersion) {
+        return database.canImport(clusterVersion);
+    }
+
+    @Override
+    public void abortImport() {
+        database.abortImport();
+        counters.snapshotLoad().end();
+    }
+
+    @Override
     public Loader restorer(int clusterVersion) {
         if (clusterVersion < DurableDatabase.ENGINE_CLUSTER_VERSION) {
             beforeRestoreIntoMemory.run();

@@ -24,6 +24,9 @@ import java.util.NavigableMap;
  * taken only on demand (I30).
  */
 public final class DurabilityCheck {
+    /** The coverage counter of the snapshots that went straight into a state machine. */
+    public static final String IMPORTED = "durable: snapshot imported";
+
     private final SimWorld<?> world;
     private final SimHost<?> host;
 
@@ -43,6 +46,7 @@ public final class DurabilityCheck {
     private long fullSnapshotIndex;
 
     private long compactedIndex;
+    private boolean startedEmpty;
     private boolean chunkReceived;
     private boolean downloaded;
     private boolean rebuilding;
@@ -99,6 +103,7 @@ public final class DurabilityCheck {
 
     public void onRecovered(Opening.Recovered recovered) {
         compactedIndex = recovered.log().first() - 1;
+        startedEmpty = index == 0 && recovered.log().last() == 0;
         if (recovered.isLost() && !rebuilding && !host.corrupted) {
             report("I29", "opens at entry %d, but lacks the log up to %d", index, compactedIndex);
         }
@@ -206,7 +211,14 @@ public final class DurabilityCheck {
         if (step.input() instanceof Input.SnapshotReceived(var snapshot)
                 && mayHaveDownloaded(raft)) {
             downloaded = true;
-            fullSnapshotIndex = Math.max(fullSnapshotIndex, snapshot.lastIncludedIndex());
+            String checkpoint =
+                    "checkpoint-%016x-%016x"
+                            .formatted(snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
+            if (startedEmpty && host.isShipped() && host.disk.has(checkpoint)) {
+                world.count(IMPORTED); // Only the machine has this state, so I29 applies.
+            } else {
+                fullSnapshotIndex = Math.max(fullSnapshotIndex, snapshot.lastIncludedIndex());
+            }
         }
         for (Output output : step.outputs()) {
             followerNeedsSnapshot |=
@@ -225,6 +237,10 @@ public final class DurabilityCheck {
             count(DurableCase.LOG_COMPACTED_WITHOUT_SNAPSHOT);
         }
         compactedIndex = compacted;
+    }
+
+    void onImportAborted() {
+        world.count("durable: import aborted");
     }
 
     public void onBackupRequested() {

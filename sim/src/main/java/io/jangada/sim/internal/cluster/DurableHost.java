@@ -45,6 +45,11 @@ public final class DurableHost<R> implements MachineStorage.Host {
         this.storage = storage.apply(this);
     }
 
+    /** The saved seeds of the legacy profile depend on downloads into files. */
+    boolean allowsImport() {
+        return host.isShipped();
+    }
+
     public StoreDamage damage() {
         return damage;
     }

@@ -207,6 +207,17 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
     }
 
     @Override
+    public boolean canImport(int clusterVersion) {
+        return host.allowsImport() && machine.canImport(clusterVersion);
+    }
+
+    @Override
+    public void abortImport() {
+        check.onImportAborted();
+        machine.abortImport();
+    }
+
+    @Override
     public Loader restorer(int clusterVersion) {
         return withHeader(machine.restorer(clusterVersion));
     }
