@@ -6,6 +6,8 @@ module io.jangada.kv {
     exports io.jangada.kv;
     exports io.jangada.kv.auth;
     exports io.jangada.kv.engine;
+    exports io.jangada.kv.internal.lease to
+            io.jangada.database;
     exports io.jangada.kv.internal.salvage to
             io.jangada.database;
 }

@@ -61,13 +61,14 @@ public final class AuthStore {
     private record PermittedRanges(KeyRangeSet toRead, KeyRangeSet toWrite) {}
 
     /** A state together with each user's precomputed key ranges. */
-    private record IndexedState(State state, Map<String, PermittedRanges> allowed) {
-        private static IndexedState of(State state) {
+    private record IndexedState(
+            State state, Map<String, PermittedRanges> allowed, long readRestrictedRevision) {
+        private static IndexedState of(State state, long readRestrictedRevision) {
             Map<String, PermittedRanges> allowed = new TreeMap<>();
             Map<String, PermittedRanges> byRole = new TreeMap<>();
             state.permissions.forEach((role, granted) -> byRole.put(role, allowed(granted)));
             state.users.forEach((name, user) -> allowed.put(name, allowed(user, byRole)));
-            return new IndexedState(state, allowed);
+            return new IndexedState(state, allowed, readRestrictedRevision);
         }
 
         private static PermittedRanges allowed(User user, Map<String, PermittedRanges> byRole) {
@@ -101,7 +102,7 @@ public final class AuthStore {
 
     /** Creates a store with this state. */
     public AuthStore(State state) {
-        this.current = IndexedState.of(state);
+        this.current = IndexedState.of(state, state.revision);
     }
 
     /** Returns the current state, which the caller must not modify. */
@@ -128,9 +129,27 @@ public final class AuthStore {
         StateUpdate change = new StateUpdate(old);
         Refusal refusal = change.apply(command);
         if (refusal == null && change.changed) {
-            current = IndexedState.of(change.state());
+            State next = change.state();
+            long restricted = mayRestrictReads(command) ? next.revision : readRestrictedRevision();
+            current = IndexedState.of(next, restricted);
         }
         return refusal;
+    }
+
+    long readRestrictedRevision() {
+        return current.readRestrictedRevision;
+    }
+
+    private static boolean mayRestrictReads(AuthCommand command) {
+        return switch (command) {
+            case AuthCommand.AddUser ignored -> false;
+            case AuthCommand.AddRole ignored -> false;
+            case AuthCommand.ChangePassword ignored -> false;
+            case AuthCommand.GrantRole ignored -> false;
+            // A grant replaces the role's permission for the same range.
+            case AuthCommand.GrantPermission grant -> !grant.permission().type().reads();
+            default -> true;
+        };
     }
 
     /**

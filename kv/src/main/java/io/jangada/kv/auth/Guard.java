@@ -200,6 +200,14 @@ public final class Guard {
     }
 
     /**
+     * A number that changes whenever {@link #checkExistingWatch} may refuse what it has permitted.
+     * It may differ between members.
+     */
+    public long readRestrictedRevision() {
+        return authStore.get().readRestrictedRevision();
+    }
+
+    /**
      * Checks an existing watch again. Unlike {@link #checkWatch}, it ignores how long ago the user
      * was authenticated. An empty {@code user} is anonymous.
      */

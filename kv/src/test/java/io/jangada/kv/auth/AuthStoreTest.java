@@ -219,4 +219,39 @@ final class AuthStoreTest {
         assertThat(guard.checkOperation(caller("ann"), Range.of(span("a", "d")), store)).isNull();
         assertThat(auth.state().permissions().get("some")).hasSize(2);
     }
+
+    @Test
+    void watchersNeedANewCheckOnlyAfterAChangeThatCanRestrictReads() {
+        AuthStore users = new AuthStore(AuthStore.State.INITIAL);
+        Guard watchGuard = new Guard(() -> users);
+        long checked = watchGuard.readRestrictedRevision();
+        for (AuthCommand harmless :
+                List.<AuthCommand>of(
+                        new AuthCommand.AddUser("root", "a"),
+                        new AuthCommand.GrantRole("root", "root"),
+                        new AuthCommand.AddUser("ann", "a"),
+                        new AuthCommand.ChangePassword("ann", "b"),
+                        new AuthCommand.AddRole("r"),
+                        new AuthCommand.GrantRole("ann", "r"),
+                        new AuthCommand.GrantPermission(
+                                "r", new Permission(Span.ALL, Permission.Type.READ)))) {
+            assertThat(users.apply(harmless)).isNull();
+            assertThat(watchGuard.readRestrictedRevision()).isEqualTo(checked);
+        }
+        assertThat(new AuthStore(users.state()).readRestrictedRevision())
+                .as("after a restore")
+                .isGreaterThan(checked);
+        for (AuthCommand restricting :
+                List.<AuthCommand>of(
+                        new AuthCommand.Enable(),
+                        new AuthCommand.GrantPermission(
+                                "r", new Permission(Span.ALL, Permission.Type.WRITE)),
+                        new AuthCommand.RevokePermission("r", Span.ALL),
+                        new AuthCommand.RevokeRole("ann", "r"),
+                        new AuthCommand.DeleteRole("r"),
+                        new AuthCommand.DeleteUser("ann"))) {
+            assertThat(users.apply(restricting)).isNull();
+            assertThat(watchGuard.readRestrictedRevision()).isEqualTo(users.revision());
+        }
+    }
 }

@@ -3,6 +3,7 @@ package io.jangada.server.member;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.kv.Result;
+import io.jangada.kv.auth.Guard;
 import io.jangada.node.Clock;
 import io.jangada.node.Node;
 import io.jangada.node.storage.Manifest;
@@ -81,7 +82,9 @@ final class MemberState {
         ServerId self = storage.identity().memberId();
         DurableDatabase database = store.database();
         active = new StoreSelector(database::store, heap.legacy()::largestBytes);
-        watches = new WatchDispatcher(database::store, () -> database.auth().revision(), memory);
+        watches =
+                new WatchDispatcher(
+                        database::store, new Guard(database::auth)::readRestrictedRevision, memory);
         tokens = new AuthTokens(database::auth, config.signedTokens(), config.tokenTtl());
         Manifest snapshot = storage.snapshot();
         counters.snapshotLoad().expect(snapshot == null ? 0 : snapshot.bytes());

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Wraps the engine under a running member's store. A read that could wait for the disk fails on an
@@ -29,6 +30,7 @@ public final class GuardedEngine implements AutoCloseable {
     private final List<Throwable> violations = new CopyOnWriteArrayList<>();
     private final AtomicInteger diskReads = new AtomicInteger();
 
+    private final AtomicLong recordsRead = new AtomicLong();
     private Map<?, ?> pinCounts = Map.of();
 
     /** Whether the engine's cache misses every read. */
@@ -46,6 +48,11 @@ public final class GuardedEngine implements AutoCloseable {
     /** Returns how many reads so far could have waited for the disk, outside the apply thread. */
     public int diskReads() {
         return diskReads.get();
+    }
+
+    /** Returns how many lookups and scanned records all threads have asked of the engine. */
+    public long recordsRead() {
+        return recordsRead.get();
     }
 
     /** Waits until the only pin is the one that the watch thread always holds. */
@@ -93,6 +100,7 @@ public final class GuardedEngine implements AutoCloseable {
                         (_, method, arguments) -> {
                             if (method.getDeclaringClass() == EngineReader.class) {
                                 beforeRead(mayBlock);
+                                countRecords(arguments);
                             }
                             try {
                                 Object result = method.invoke(reader, arguments);
@@ -103,6 +111,19 @@ public final class GuardedEngine implements AutoCloseable {
                                 throw requireNonNull(thrown.getCause());
                             }
                         });
+    }
+
+    private void countRecords(Object[] arguments) {
+        recordsRead.addAndGet(arguments[1] instanceof List<?> keys ? keys.size() : 1);
+        int last = arguments.length - 1;
+        if (arguments[last] instanceof EngineReader.Visitor visitor) {
+            arguments[last] =
+                    (EngineReader.Visitor)
+                            (key, value) -> {
+                                recordsRead.incrementAndGet();
+                                return visitor.visit(key, value);
+                            };
+        }
     }
 
     private void beforeRead(boolean mayBlock) {

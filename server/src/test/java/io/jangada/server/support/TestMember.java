@@ -262,7 +262,11 @@ public final class TestMember implements AutoCloseable {
     }
 
     public MemoryAccount memory() throws ReflectiveOperationException {
-        return ((Services) field(field(member, "services"), "services")).executor().memory();
+        return services().executor().memory();
+    }
+
+    public Services services() throws ReflectiveOperationException {
+        return (Services) field(field(member, "services"), "services");
     }
 
     private static Object field(Object owner, String name) throws ReflectiveOperationException {

@@ -10,6 +10,7 @@ import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.Caller;
+import io.jangada.kv.internal.lease.SortedLeases;
 import io.jangada.node.Clock;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
@@ -67,8 +68,8 @@ public final class LeaseExpirer {
     /** The most leases in one checkpoint. */
     private static final int CHECKPOINT_LEASES_MAX = 10_000;
 
-    private static final long CHECKPOINT_STEP_SECONDS_MIN = 10;
-    private static final int CHECKPOINTS_PER_TTL = 10;
+    /** Leases that clients have revoked may stay tracked up to this fraction of the others. */
+    private static final int REVOKED_DIVISOR = 16;
 
     /** A request to renew a lease, or to read its remaining time. */
     public record LeaseQuery(boolean renew, long id) {}
@@ -91,6 +92,9 @@ public final class LeaseExpirer {
 
     /** The leases whose revocation has ended with an unknown outcome. */
     private final List<TrackedLease> undecided = new ArrayList<>();
+
+    /** Includes every lease that is {@linkplain TrackedLease#held held}. */
+    private List<TrackedLease> held = new ArrayList<>();
 
     private long term;
 
@@ -178,6 +182,7 @@ public final class LeaseExpirer {
 
     private void reset() {
         leases.clear();
+        held = new ArrayList<>();
         undecided.clear();
         store = null;
         ownerToken = 0;
@@ -210,11 +215,34 @@ public final class LeaseExpirer {
         if (now == store && granted == grants) {
             return;
         }
+        long known = now == store ? grants : Long.MIN_VALUE;
         store = now;
         grants = granted;
         long nowNanos = clock.now();
         boolean isHeld = observeApplying();
-        leases.sync(now.leases(), lease -> new TrackedLease(lease, nowNanos, isHeld), this::drop);
+        SortedLeases stored = (SortedLeases) now.leases();
+        stored.forEachGrantedAfter(known, lease -> track(lease, nowNanos, isHeld));
+        leases.removeDropped();
+        // The store does not list revocations. Each pays for a constant share of this pass.
+        if (leases.size() - stored.size() > stored.size() / REVOKED_DIVISOR) {
+            leases.forEach(this::verifyStillGranted);
+            leases.removeDropped();
+        }
+    }
+
+    private void track(Lease lease, long nowNanos, boolean isHeld) {
+        TrackedLease old = leases.find(lease.id());
+        if (old != null) {
+            if (old.number == lease.number()) {
+                return;
+            }
+            drop(old);
+        }
+        TrackedLease tracked = new TrackedLease(lease, nowNanos, isHeld);
+        leases.put(tracked);
+        if (isHeld) {
+            held.add(tracked);
+        }
     }
 
     /**
@@ -224,9 +252,8 @@ public final class LeaseExpirer {
     private boolean observeApplying() {
         long applyingAfter = applyingAfter();
         if (applyingAfter != heldAfter && heldAfter != IDLE) {
-            for (int i = 0; i < leases.size(); i++) {
-                leases.get(i).held = false;
-            }
+            held.forEach(each -> each.held = false);
+            held = new ArrayList<>();
         }
         heldAfter = applyingAfter;
         return applyingAfter != IDLE;
@@ -241,8 +268,7 @@ public final class LeaseExpirer {
         if (!observeApplying()) {
             return;
         }
-        for (int i = 0; i < leases.size(); i++) {
-            TrackedLease each = leases.get(i);
+        for (TrackedLease each : held) {
             if (each.held && !each.revoking) {
                 each.deadlineNanos = now + each.checkpointSeconds * NANOS_PER_SECOND;
             }
@@ -253,23 +279,24 @@ public final class LeaseExpirer {
         if (!lease.dropped && lease.revoking) {
             revocationsInFlight--;
         }
-        lease.dropped = true;
+        leases.drop(lease);
     }
 
     private void revokeExpired() {
         long now = clock.now();
-        for (int i = 0; i < leases.size(); i++) {
-            TrackedLease each = leases.get(i);
-            boolean due =
-                    now - each.deadlineNanos >= 0
-                            && (each.revoking || revocationsInFlight < REVOCATIONS_MAX);
-            if (due && verifyStillGranted(each) && !each.revocationPending) {
-                revocationsInFlight += each.revoking ? 0 : 1;
-                each.revoking = true;
-                each.deadlineNanos = now + REVOKE_RETRY_NANOS;
-                revoke(each);
-            }
-        }
+        leases.forEachNearDue(
+                now,
+                each -> {
+                    boolean due =
+                            now - each.deadlineNanos >= 0
+                                    && (each.revoking || revocationsInFlight < REVOCATIONS_MAX);
+                    if (due && verifyStillGranted(each) && !each.revocationPending) {
+                        revocationsInFlight += each.revoking ? 0 : 1;
+                        each.revoking = true;
+                        each.deadlineNanos = now + REVOKE_RETRY_NANOS;
+                        revoke(each);
+                    }
+                });
     }
 
     private void revoke(TrackedLease lease) {
@@ -323,23 +350,25 @@ public final class LeaseExpirer {
     private void checkpointRemainingTimes() {
         long now = clock.now();
         Map<TrackedLease, Runnable> undoActions = new LinkedHashMap<>();
-        for (int i = 0; i < leases.size(); i++) {
-            TrackedLease each = leases.get(i);
-            long remaining = each.remainingSeconds(now) + 1;
-            long step = Math.max(CHECKPOINT_STEP_SECONDS_MIN, each.ttl / CHECKPOINTS_PER_TTL);
-            boolean farBelow = !each.revoking && each.checkpointSeconds - remaining >= step;
-            if (farBelow
-                    && undoActions.size() < CHECKPOINT_LEASES_MAX
-                    && verifyStillGranted(each)) {
-                undoActions.put(each, each.lowerCheckpoint(remaining));
-            }
-        }
+        leases.forEachNearDue(
+                now,
+                each -> {
+                    long remaining = each.remainingSeconds(now) + 1;
+                    long step = each.checkpointStepSeconds();
+                    boolean farBelow = !each.revoking && each.checkpointSeconds - remaining >= step;
+                    if (farBelow
+                            && undoActions.size() < CHECKPOINT_LEASES_MAX
+                            && verifyStillGranted(each)) {
+                        undoActions.put(each, each.lowerCheckpoint(remaining));
+                    }
+                });
         if (!undoActions.isEmpty()) {
             propose(
                     checkpoint(undoActions.keySet(), each -> each.checkpointSeconds),
                     status -> {
                         if (status == ProposalStatus.REFUSED) {
                             undoActions.values().forEach(Runnable::run);
+                            undoActions.keySet().forEach(leases::onDueEarlier);
                         }
                     });
         }
@@ -583,6 +612,7 @@ public final class LeaseExpirer {
                         before.forEach((each, lowerings) -> {
                             if (each.lowerings == lowerings) {
                                 each.checkpointSeconds = each.ttl;
+                                leases.onDueEarlier(each);
                             }
                         });
                     }

@@ -9,6 +9,9 @@ import java.util.concurrent.TimeUnit;
  * counts on its size of 56 bytes.
  */
 final class TrackedLease {
+    private static final long CHECKPOINT_STEP_SECONDS_MIN = 10;
+    private static final int CHECKPOINTS_PER_TTL = 10;
+
     final long id;
     final long number;
     final long ttl;
@@ -49,6 +52,17 @@ final class TrackedLease {
     void renew(long now) {
         deadlineNanos = now + TimeUnit.SECONDS.toNanos(ttl);
         held = false;
+    }
+
+    /** How far the remaining time falls below the checkpointed one before the next checkpoint. */
+    long checkpointStepSeconds() {
+        return Math.max(CHECKPOINT_STEP_SECONDS_MIN, ttl / CHECKPOINTS_PER_TTL);
+    }
+
+    /** Before this time, the lease needs neither a revocation nor a checkpoint. */
+    long dueNanos() {
+        long earlySeconds = revoking ? 0 : Math.max(0, checkpointSeconds - checkpointStepSeconds());
+        return deadlineNanos - TimeUnit.SECONDS.toNanos(earlySeconds);
     }
 
     long remainingSeconds(long now) {

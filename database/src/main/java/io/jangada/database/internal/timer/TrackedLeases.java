@@ -1,93 +1,205 @@
 package io.jangada.database.internal.timer;
 
-import io.jangada.kv.Lease;
-
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
- * The leader's leases in one array, ordered by id like the store's, so that one pass compares the
- * two. A hash map would take almost as much heap as the leases. Owned by the timer thread.
+ * The leader's leases, by id and by the time at which they are due. Both indexes hold pages of
+ * neighbouring leases, because an entry for each lease would take more heap than the lease. A
+ * renewal changes neither: its page is visited early, and then moves. Owned by the timer thread.
  */
 final class TrackedLeases {
-    private final List<TrackedLease> byId = new ArrayList<>();
+    static final int PAGE_LEASES_MAX = 64;
+
+    /** The fewest, except in the first page. */
+    private static final int PAGE_LEASES_MIN = PAGE_LEASES_MAX / 2;
+
+    private static final class Page {
+        final long fromId;
+        final ArrayList<TrackedLease> leases = new ArrayList<>();
+
+        /** No lease of the page is due earlier. */
+        long dueNanos;
+
+        Page(long fromId) {
+            this.fromId = fromId;
+        }
+
+        /** Returns the index of {@code id}, or the complement of the index that it would get. */
+        int search(long id) {
+            int low = 0;
+            int high = leases.size() - 1;
+            while (low <= high) {
+                int middle = (low + high) >>> 1;
+                long found = leases.get(middle).id;
+                if (found == id) {
+                    return middle;
+                } else if (found < id) {
+                    low = middle + 1;
+                } else {
+                    high = middle - 1;
+                }
+            }
+            return ~low;
+        }
+
+        int compareDue(Page other) {
+            return dueNanos == other.dueNanos
+                    ? Long.compare(fromId, other.fromId)
+                    : Long.signum(dueNanos - other.dueNanos);
+        }
+    }
+
+    private final TreeMap<Long, Page> byId = new TreeMap<>();
+
+    /** The pages that have leases. */
+    private final TreeSet<Page> byDueTime = new TreeSet<>(Page::compareDue);
+
+    private List<TrackedLease> dropped = new ArrayList<>();
+    private int size;
+
+    TrackedLeases() {
+        clear();
+    }
 
     /** Includes the leases that were dropped since {@link #removeDropped}. */
     int size() {
-        return byId.size();
-    }
-
-    TrackedLease get(int index) {
-        return byId.get(index);
+        return size;
     }
 
     /** Returns null also for a dropped lease. */
     @Nullable TrackedLease find(long id) {
-        int low = 0;
-        int high = byId.size() - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            TrackedLease lease = byId.get(middle);
-            if (lease.id == id) {
-                return lease.dropped ? null : lease;
-            } else if (lease.id < id) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return null;
+        Page page = pageOf(id);
+        int index = page.search(id);
+        return index < 0 || page.leases.get(index).dropped ? null : page.leases.get(index);
     }
 
+    private Page pageOf(long id) {
+        return Objects.requireNonNull(byId.floorEntry(id)).getValue();
+    }
+
+    /** Also ends a visit in progress. */
     void clear() {
+        byId.values().forEach(page -> page.leases.clear());
         byId.clear();
+        byId.put(Long.MIN_VALUE, new Page(Long.MIN_VALUE));
+        byDueTime.clear();
+        dropped = new ArrayList<>();
+        size = 0;
+    }
+
+    /** Adds a lease, in the place of an earlier grant of its id. */
+    void put(TrackedLease lease) {
+        Page page = pageOf(lease.id);
+        int index = page.search(lease.id);
+        if (index >= 0) {
+            page.leases.set(index, lease);
+        } else {
+            page.leases.add(~index, lease);
+            size++;
+        }
+        if (page.leases.size() == 1 || page.leases.size() > PAGE_LEASES_MAX) {
+            splitAndSchedule(page);
+        } else {
+            onDueEarlier(lease);
+        }
+    }
+
+    /** Marks a grant as ended. A visitor may call this. */
+    void drop(TrackedLease lease) {
+        if (!lease.dropped) {
+            lease.dropped = true;
+            dropped.add(lease);
+        }
     }
 
     void removeDropped() {
-        byId.removeIf(lease -> lease.dropped);
+        dropped.forEach(this::remove);
+        dropped = new ArrayList<>();
     }
 
-    /**
-     * Makes the tracked grants those of {@code stored}, which is ordered by id.
-     *
-     * @param track creates the state of a new grant
-     * @param drop marks a grant that has ended as dropped
-     */
-    void sync(
-            List<Lease> stored, Function<Lease, TrackedLease> track, Consumer<TrackedLease> drop) {
-        removeDropped();
-        List<TrackedLease> added = new ArrayList<>();
-        int next = 0;
-        for (Lease lease : stored) {
-            boolean isTracked = false;
-            while (next < byId.size() && byId.get(next).id <= lease.id()) {
-                TrackedLease old = byId.get(next++);
-                isTracked = old.id == lease.id() && old.number == lease.number();
-                if (!isTracked) {
-                    drop.accept(old);
-                }
-            }
-            if (!isTracked) {
-                added.add(track.apply(lease));
-            }
+    private void remove(TrackedLease lease) {
+        Page page = pageOf(lease.id);
+        if (!page.leases.remove(lease)) {
+            return;
         }
-        byId.subList(next, byId.size()).forEach(drop);
-        removeDropped();
-        merge(added);
+        size--;
+        if (page.leases.size() < PAGE_LEASES_MIN && page.fromId != Long.MIN_VALUE) {
+            byId.remove(page.fromId);
+            byDueTime.remove(page);
+            Page previous = pageOf(page.fromId);
+            previous.leases.addAll(page.leases);
+            splitAndSchedule(previous);
+        } else if (page.leases.isEmpty()) {
+            byDueTime.remove(page);
+        }
     }
 
-    /** Merges in place from the end, because a new array for each grant would burden the heap. */
-    private void merge(List<TrackedLease> added) {
-        int old = byId.size() - 1;
-        byId.addAll(added);
-        for (int fresh = added.size() - 1; fresh >= 0; ) {
-            int target = old + fresh + 1;
-            boolean isOldLast = old >= 0 && byId.get(old).id > added.get(fresh).id;
-            byId.set(target, isOldLast ? byId.get(old--) : added.get(fresh--));
+    private void splitAndSchedule(Page page) {
+        int count = page.leases.size();
+        if (count > PAGE_LEASES_MAX) {
+            List<TrackedLease> upper = page.leases.subList(count / 2, count);
+            Page next = new Page(upper.getFirst().id);
+            next.leases.addAll(upper);
+            upper.clear();
+            page.leases.trimToSize();
+            byId.put(next.fromId, next);
+            schedule(next);
         }
+        schedule(page);
+    }
+
+    private void schedule(Page page) {
+        if (page.leases.isEmpty()) {
+            return;
+        }
+        long earliest = page.leases.getFirst().dueNanos();
+        for (TrackedLease lease : page.leases) {
+            earliest += Math.min(0, lease.dueNanos() - earliest);
+        }
+        move(page, earliest);
+    }
+
+    private void move(Page page, long dueNanos) {
+        byDueTime.remove(page);
+        page.dueNanos = dueNanos;
+        byDueTime.add(page);
+    }
+
+    /** Call this after any change that may lower {@link TrackedLease#dueNanos}. */
+    void onDueEarlier(TrackedLease lease) {
+        Page page = pageOf(lease.id);
+        if (!page.leases.isEmpty() && lease.dueNanos() - page.dueNanos < 0) {
+            move(page, lease.dueNanos());
+        }
+    }
+
+    /** Visits the leases that are due and some of their neighbours, in the order of their ids. */
+    void forEachNearDue(long now, Consumer<TrackedLease> visitor) {
+        List<Page> due = new ArrayList<>();
+        for (Page page : byDueTime) {
+            if (now - page.dueNanos < 0) {
+                break;
+            }
+            due.add(page);
+        }
+        due.sort(Comparator.comparingLong(page -> page.fromId));
+        for (Page page : due) {
+            for (int i = 0; i < page.leases.size(); i++) {
+                visitor.accept(page.leases.get(i));
+            }
+            schedule(page);
+        }
+    }
+
+    void forEach(Consumer<TrackedLease> visitor) {
+        byId.values().forEach(page -> page.leases.forEach(visitor));
     }
 }

@@ -591,4 +591,38 @@ class LeaseExpirerTest {
         one.tickUntil(1_011);
         assertThat(store.leases()).isEmpty();
     }
+
+    @Test
+    void repeatsARejectedCheckpointAtTheNextTick() {
+        apply(new LeaseGrant(7, LONG_TTL));
+        one.becomeLeader(1);
+        one.rejectsProposals = true;
+        one.tickUntil(1_150);
+        one.rejectsProposals = false;
+        one.tickUntil(1_151);
+        assertThat(store.leases()).containsExactly(new Lease(7, 1, LONG_TTL, 850));
+    }
+
+    @Test
+    void checkpointsOnTimeAfterASlowRenewal() {
+        apply(new LeaseGrant(7, LONG_TTL));
+        one.becomeLeader(1);
+        one.tickUntil(1_590);
+        one.holdsProposals = true;
+        one.renewPastGrace(7);
+        one.tickUntil(1_620);
+        one.release();
+        one.tickUntil(1_691);
+        assertThat(store.leases()).containsExactly(new Lease(7, 1, LONG_TTL, 900));
+    }
+
+    @Test
+    void forgetsRevokedLeasesLongBeforeTheyAreDue() {
+        apply(new LeaseGrant(7, LONG_TTL));
+        one.becomeLeader(1);
+        apply(new LeaseRevoke(7, 0));
+        apply(new LeaseGrant(8, 1));
+        one.tickUntil(1_005);
+        assertThat(one.expirer.needsTick()).isFalse();
+    }
 }

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * An immutable list of leases, ordered by id, in about 35 bytes each. It is a copy-on-write B+ tree
@@ -37,6 +38,27 @@ public final class SortedLeases extends AbstractList<Lease> {
         Leaf leaf = (Leaf) node;
         int index = leaf.search(id);
         return index < 0 ? null : leaf.get(index);
+    }
+
+    /** Visits the leases with a grant number above {@code number}, and skips older subtrees. */
+    public void forEachGrantedAfter(long number, Consumer<Lease> action) {
+        forEachGrantedAfter(root, number, action);
+    }
+
+    private static void forEachGrantedAfter(Node node, long number, Consumer<Lease> action) {
+        if (node.newestNumber <= number) {
+            return;
+        }
+        for (int i = 0; i < node.width(); i++) {
+            if (node instanceof Branch branch) {
+                forEachGrantedAfter(branch.children[i], number, action);
+            } else {
+                Lease lease = ((Leaf) node).get(i);
+                if (lease.number() > number) {
+                    action.accept(lease);
+                }
+            }
+        }
     }
 
     /** Returns these leases with {@code lease} added, or in the place of the one with its id. */
@@ -128,7 +150,11 @@ public final class SortedLeases extends AbstractList<Lease> {
         /** The lowest id in this subtree, unless it is empty. */
         final long firstId;
 
-        Node(int size, long firstId) {
+        /** The highest grant number in this subtree. */
+        final long newestNumber;
+
+        Node(int size, long firstId, long newestNumber) {
+            this.newestNumber = newestNumber;
             this.size = size;
             this.firstId = firstId;
         }
@@ -161,8 +187,16 @@ public final class SortedLeases extends AbstractList<Lease> {
         private final long[] rows;
 
         Leaf(long[] rows) {
-            super(rows.length / FIELDS, rows.length == 0 ? 0 : rows[0]);
+            super(rows.length / FIELDS, rows.length == 0 ? 0 : rows[0], newestNumber(rows));
             this.rows = rows;
+        }
+
+        private static long newestNumber(long[] rows) {
+            long newest = Long.MIN_VALUE;
+            for (int at = 0; at < rows.length; at += FIELDS) {
+                newest = Math.max(newest, rows[at + 1]);
+            }
+            return newest;
         }
 
         Lease get(int index) {
@@ -214,8 +248,16 @@ public final class SortedLeases extends AbstractList<Lease> {
         private final Node[] children;
 
         Branch(Node[] children) {
-            super(totalSize(children), children[0].firstId);
+            super(totalSize(children), children[0].firstId, newestNumber(children));
             this.children = children;
+        }
+
+        private static long newestNumber(Node[] nodes) {
+            long newest = Long.MIN_VALUE;
+            for (Node node : nodes) {
+                newest = Math.max(newest, node.newestNumber);
+            }
+            return newest;
         }
 
         private static int totalSize(Node[] nodes) {

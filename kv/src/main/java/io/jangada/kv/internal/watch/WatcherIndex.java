@@ -18,8 +18,8 @@ import java.util.TreeMap;
 
 /**
  * Finds the watchers of a changed key. Single-key watches cost one lookup and prefix watches one
- * lookup per distinct prefix length; these are nearly all watches. Any other range is tested
- * against every change.
+ * lookup per distinct prefix length; these are nearly all watches. Other ranges are in an interval
+ * tree.
  */
 final class WatcherIndex {
 
@@ -90,7 +90,7 @@ final class WatcherIndex {
     /** A range has one group for each filter in use, so at most eight. */
     private final Map<Span, List<Group>> groups = new LinkedHashMap<>();
 
-    private final Map<Span, List<Group>> otherRanges = new LinkedHashMap<>();
+    private final IntervalTree<List<Group>> otherRanges = new IntervalTree<>();
     private int size;
 
     /**
@@ -151,7 +151,7 @@ final class WatcherIndex {
         int length = span.key().size();
         if (!span.equals(Span.prefix(span.key()))) {
             if (delta > 0) {
-                otherRanges.put(span, ofSpan);
+                otherRanges.add(span, ofSpan);
             } else {
                 otherRanges.remove(span);
             }
@@ -175,10 +175,8 @@ final class WatcherIndex {
                 add(groups.get(Span.prefix(prefix)), change, found);
             }
         }
-        for (Map.Entry<Span, List<Group>> range : otherRanges.entrySet()) {
-            if (range.getKey().contains(key)) {
-                add(range.getValue(), change, found);
-            }
+        for (List<Group> ofSpan : otherRanges.find(key)) {
+            add(ofSpan, change, found);
         }
     }
 

@@ -4,7 +4,11 @@ import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.internal.wire.SessionCommand;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -18,6 +22,9 @@ import java.util.function.Predicate;
 public final class SessionExpirer {
     private static final long SCAN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int SESSIONS_PER_COMMAND_MAX = 512;
+
+    /** Ended sessions may stay in the queue up to this fraction of the open ones. */
+    private static final int ENDED_DIVISOR = 16;
 
     /** Since when the expirer has seen a session unused. */
     static final class IdleTimer {
@@ -36,6 +43,13 @@ public final class SessionExpirer {
     private long scannedEpoch;
     private long scannedAtNanos;
 
+    /** The sessions whose timers run, up to {@link #queuedIndex}. */
+    private final TreeSet<Session> byDeadline = new TreeSet<>(SessionExpirer::compareDeadlines);
+
+    private long queuedIndex = -1;
+    private long restoreCount;
+    private long visits;
+
     /**
      * @param bodyBytesMax the size of the largest command body that fits into a log entry
      */
@@ -48,6 +62,17 @@ public final class SessionExpirer {
     /** Gives every session its whole timeout again, from the next scan on. */
     public void restartTimers() {
         epoch++;
+        clearQueue();
+    }
+
+    private void clearQueue() {
+        byDeadline.clear();
+        queuedIndex = -1;
+    }
+
+    /** The number of times that a scan has examined a session. */
+    long visits() {
+        return visits;
     }
 
     /**
@@ -56,26 +81,69 @@ public final class SessionExpirer {
      * @param propose appends the command to the log, and returns false if it cannot
      */
     public void expireIdle(long now, Predicate<NodeCommand.ExpireSessions> propose) {
-        if (table.isEmpty()
-                || (scannedEpoch == epoch && now - scannedAtNanos < SCAN_INTERVAL_NANOS)) {
+        if (table.isEmpty()) {
+            clearQueue();
+            return;
+        }
+        if (scannedEpoch == epoch && now - scannedAtNanos < SCAN_INTERVAL_NANOS) {
             return;
         }
         scannedEpoch = epoch;
         scannedAtNanos = now;
-        List<IdleTimer> due = new ArrayList<>();
-        for (Session session : table.sessions()) {
-            if (advanceTimer(session, now) && due.size() < sessionsPerCommand) {
-                due.add(session.timer);
-            }
-        }
+        queueUsedSessions(now);
+        List<IdleTimer> due = findDue(now);
         // An appended command is lost only with the leadership, which restarts the timers.
         if (!due.isEmpty() && propose.test(commandFor(due))) {
             due.forEach(timer -> timer.proposed = true);
         }
     }
 
-    /** Returns whether the session's expiry is due and not yet proposed. */
-    private boolean advanceTimer(Session session, long now) {
+    private void queueUsedSessions(long now) {
+        long restores = table.restoreCount();
+        int open = table.sessionCount();
+        if (restores != restoreCount || byDeadline.size() - open > open / ENDED_DIVISOR) {
+            restoreCount = restores;
+            clearQueue();
+        }
+        for (Map.Entry<Long, Session> used : table.usedAfter(queuedIndex).entrySet()) {
+            visits++;
+            Session session = used.getValue();
+            byDeadline.remove(session);
+            advanceTimer(session, now);
+            byDeadline.add(session);
+            queuedIndex = used.getKey();
+        }
+    }
+
+    /** Returns one command's worth of the timers that have run out, oldest session first. */
+    private List<IdleTimer> findDue(long now) {
+        List<Session> due = new ArrayList<>();
+        for (Iterator<Session> queued = byDeadline.iterator(); queued.hasNext(); ) {
+            visits++;
+            Session session = queued.next();
+            if (now - deadlineNanos(session) < 0) {
+                break;
+            }
+            if (session.timer.proposed || table.find(session.id) == null) {
+                queued.remove();
+            } else {
+                due.add(session);
+            }
+        }
+        due.sort(Comparator.comparingLong(session -> session.id.index()));
+        return due.stream().limit(sessionsPerCommand).map(session -> session.timer).toList();
+    }
+
+    private static long deadlineNanos(Session session) {
+        return session.timer.sinceNanos + TimeUnit.MILLISECONDS.toNanos(session.idleTimeoutMillis);
+    }
+
+    private static int compareDeadlines(Session one, Session other) {
+        int order = Long.signum(deadlineNanos(one) - deadlineNanos(other));
+        return order != 0 ? order : Long.compare(one.id.index(), other.id.index());
+    }
+
+    private void advanceTimer(Session session, long now) {
         IdleTimer timer = session.timer;
         long lastUsedIndex = session.lastUsedIndex;
         if (timer.epoch != epoch || timer.lastUsedIndex != lastUsedIndex) {
@@ -84,8 +152,6 @@ public final class SessionExpirer {
             timer.sinceNanos = now;
             timer.proposed = false;
         }
-        long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(session.idleTimeoutMillis);
-        return !timer.proposed && now - timer.sinceNanos >= timeoutNanos;
     }
 
     private static NodeCommand.ExpireSessions commandFor(List<IdleTimer> due) {

@@ -20,13 +20,14 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * <p>Which sessions and requests exist depends on counts alone, never on the size of a response. A
  * codec that differs between members therefore cannot make them apply different commands.
  *
- * <p>The apply thread changes the table. Other threads may iterate {@link #sessions} and read the
+ * <p>The apply thread changes the table. Other threads may find and iterate sessions, and read the
  * counts.
  */
 public final class SessionTable {
     private final ConcurrentSkipListMap<Long, Session> byOpeningIndex =
             new ConcurrentSkipListMap<>();
-    private final TreeMap<Long, Session> byLastUsedIndex = new TreeMap<>();
+    private final ConcurrentSkipListMap<Long, Session> byLastUsedIndex =
+            new ConcurrentSkipListMap<>();
 
     /** The requests that have a response, by log index. */
     private final TreeMap<Long, AppliedRequest> cached = new TreeMap<>();
@@ -36,6 +37,7 @@ public final class SessionTable {
     private volatile long cachedBytes;
     private volatile long expiredCount;
     private volatile long evictedCount;
+    private volatile long restoreCount;
 
     /** Returns the session, or null if it has ended or never existed. */
     @Nullable Session find(SessionId id) {
@@ -144,6 +146,7 @@ public final class SessionTable {
     public void restore(ByteQueue bytes) {
         List.copyOf(sessions()).forEach(this::remove);
         SessionSnapshot.decode(bytes).forEach(this::add);
+        restoreCount = restoreCount() + 1;
     }
 
     public void restore(Bytes bytes) {
@@ -165,6 +168,19 @@ public final class SessionTable {
     /** The sessions in the order of their opening. */
     Collection<Session> sessions() {
         return byOpeningIndex.values();
+    }
+
+    /** The sessions that were opened or last used after {@code index}, by the index of that. */
+    Map<Long, Session> usedAfter(long index) {
+        Map.Entry<Long, Session> last = byLastUsedIndex.lastEntry();
+        return last == null || last.getKey() <= index
+                ? Map.of()
+                : byLastUsedIndex.subMap(index, false, last.getKey(), true);
+    }
+
+    /** Only a restore adds sessions out of the order of {@link #usedAfter}. */
+    long restoreCount() {
+        return restoreCount;
     }
 
     public boolean isEmpty() {

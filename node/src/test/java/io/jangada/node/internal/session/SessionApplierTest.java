@@ -23,9 +23,14 @@ import io.jangada.node.session.SessionStats;
 import io.jangada.raft.Bytes;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 
 /** The rules and limits of the session table, one log entry at a time. */
 class SessionApplierTest {
@@ -283,5 +288,39 @@ class SessionApplierTest {
         proposed.forEach(table::expire);
         assertThat(stats.sessions()).isZero();
         assertThat(stats.expired()).isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 10_000})
+    void expirerVisitsOnlyUsedAndDueSessions(int others) {
+        for (int i = 1; i <= others; i++) {
+            table.open(new SessionId(i, 1), 1_000_000);
+        }
+        long second = 1_000_000_000;
+        SessionExpirer expirer = new SessionExpirer(table, 1024);
+        List<Long> expired = new ArrayList<>();
+        LongConsumer scanAt =
+                seconds ->
+                        expirer.expireIdle(
+                                seconds * second,
+                                command -> expired.addAll(command.lastUsedIndexes()));
+        scanAt.accept(0);
+        long before = expirer.visits();
+        SessionId used = new SessionId(others + 1L, 1);
+        SessionId closed = new SessionId(others + 2L, 1);
+        table.open(used, 2000);
+        table.open(closed, 2000);
+        scanAt.accept(1);
+        table.use(Objects.requireNonNull(table.find(used)), others + 3L, 1);
+        table.remove(Objects.requireNonNull(table.find(closed)));
+        LongStream.of(2, 3).forEach(scanAt);
+        assertThat(expired).isEmpty();
+        LongStream.of(4, 5).forEach(scanAt);
+        assertThat(expired).containsExactly(others + 3L);
+        assertThat(expirer.visits() - before).isLessThan(20);
+
+        table.restore(ByteQueue.join(table.encode()));
+        LongStream.of(6, 8).forEach(scanAt);
+        assertThat(expired).as("a restore starts new timers").hasSize(2);
     }
 }

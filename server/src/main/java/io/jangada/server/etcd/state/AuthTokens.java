@@ -4,25 +4,20 @@ import io.jangada.database.DurableDatabase;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.raft.Bytes;
+import io.jangada.server.etcd.state.SimpleTokens.SimpleToken;
 import io.jangada.server.memory.StateMemory;
 import io.jangada.server.memory.StateMemory.Use;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Comparator;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -58,34 +53,6 @@ public final class AuthTokens {
     /** Without memory for tokens, a further login of root replaces its least recently used one. */
     static final int ROOT_TOKENS_KEPT = 256;
 
-    /**
-     * A simple token with its user's password hash at the login, so that a password change
-     * invalidates it.
-     */
-    private static final class SimpleToken {
-        final byte[] token;
-        final String user;
-        final String hash;
-        volatile long lastUsedNanos;
-
-        SimpleToken(String token, String user, String hash, long lastUsedNanos) {
-            this.token = token.getBytes(StandardCharsets.UTF_8);
-            this.user = user;
-            this.hash = hash;
-            this.lastUsedNanos = lastUsedNanos;
-        }
-
-        /** Compares in constant time. */
-        boolean matches(String presented) {
-            return MessageDigest.isEqual(token, presented.getBytes(StandardCharsets.UTF_8));
-        }
-
-        boolean isValidIn(AuthStore.State state) {
-            AuthStore.User account = state.users().get(user);
-            return account != null && account.hash().equals(hash);
-        }
-    }
-
     private final Supplier<AuthStore> auth;
     private final @Nullable JwtTokens jwt;
     private final LongSupplier clock;
@@ -94,10 +61,7 @@ public final class AuthTokens {
     private final SecureRandom random = new SecureRandom();
     private final LocalTokens local;
 
-    /** The simple tokens by their suffix, the log index, which is not secret. */
-    private final Map<String, SimpleToken> tokensByIndex = new ConcurrentHashMap<>();
-
-    private final Map<String, Integer> countsByUser = new ConcurrentHashMap<>();
+    private final SimpleTokens tokens = new SimpleTokens();
     private final AtomicLong heapBytes = new AtomicLong();
     private volatile @Nullable StateMemory memory;
     private long lastExpiryNanos;
@@ -193,20 +157,15 @@ public final class AuthTokens {
      * Returns the memory that must be free for a login. Root and a user without a token need none.
      */
     public long bytesNeededFor(String user) {
-        return user.equals(AuthStore.ROOT) || !countsByUser.containsKey(user)
-                ? 0
-                : StateCosts.ofToken(user);
+        return user.equals(AuthStore.ROOT) || !tokens.hasAny(user) ? 0 : StateCosts.ofToken(user);
     }
 
     private void limitRootTokens() {
         StateMemory state = memory;
         if (state != null
-                && countsByUser.getOrDefault(AuthStore.ROOT, 0) > ROOT_TOKENS_KEPT
+                && tokens.count(AuthStore.ROOT) > ROOT_TOKENS_KEPT
                 && !state.hasRoom(Use.TOKENS, StateCosts.ofToken(AuthStore.ROOT))) {
-            tokensByIndex.entrySet().stream()
-                    .filter(entry -> entry.getValue().user.equals(AuthStore.ROOT))
-                    .min(Comparator.comparingLong(entry -> entry.getValue().lastUsedNanos))
-                    .ifPresent(entry -> drop(entry.getKey(), entry.getValue()));
+            drop(tokens.leastRecentlyUsed(AuthStore.ROOT));
         }
     }
 
@@ -217,7 +176,10 @@ public final class AuthTokens {
             return false;
         }
         lastExpiryNanos = now;
-        dropIf(stored -> now - stored.lastUsedNanos > ttlNanos);
+        SimpleToken expired;
+        while ((expired = tokens.findUnusedSince(now - ttlNanos)) != null) {
+            drop(expired);
+        }
         return true;
     }
 
@@ -228,27 +190,19 @@ public final class AuthTokens {
             return false;
         }
         String token = token(login, index);
-        SimpleToken added = new SimpleToken(token, user, account.hash(), now - ageNanos(login));
-        if (tokensByIndex.put(indexSuffix(token), added) == null) {
-            countsByUser.merge(user, 1, Integer::sum);
+        SimpleToken added =
+                new SimpleToken(
+                        indexSuffix(token), token, user, account.hash(), now - ageNanos(login));
+        if (tokens.add(added)) {
             heapBytes.addAndGet(StateCosts.ofToken(user));
         }
         return true;
     }
 
-    private void dropIf(Predicate<SimpleToken> invalid) {
-        tokensByIndex.forEach((index, stored) -> {
-            if (invalid.test(stored)) {
-                drop(index, stored);
-            }
-        });
-    }
-
-    private void drop(String index, SimpleToken stored) {
-        tokensByIndex.remove(index);
-        countsByUser.computeIfPresent(stored.user, (_, count) -> count == 1 ? null : count - 1);
+    private void drop(SimpleToken stored) {
+        tokens.remove(stored);
         heapBytes.addAndGet(-StateCosts.ofToken(stored.user));
-        records.accept(RECORD_PREFIX + index, null);
+        records.accept(RECORD_PREFIX + stored.index, null);
     }
 
     /**
@@ -291,7 +245,9 @@ public final class AuthTokens {
         AuthStore.State state = auth.get().state();
         if (state != lastCheckedState) {
             lastCheckedState = state;
-            dropIf(stored -> !state.enabled() || !stored.isValidIn(state));
+            // All tokens of a user have the same hash, because this follows every change.
+            tokens.ofUsers(stored -> !state.enabled() || !stored.isValidIn(state))
+                    .forEach(this::drop);
         }
     }
 
@@ -317,7 +273,7 @@ public final class AuthTokens {
         if (jwt != null) {
             return jwt.caller(token);
         }
-        SimpleToken stored = tokensByIndex.get(indexSuffix(token));
+        SimpleToken stored = tokens.find(indexSuffix(token));
         AuthStore now = auth.get();
         long time = clock.getAsLong();
         if (stored == null

@@ -68,6 +68,7 @@ public final class WatchDispatcher implements AutoCloseable {
     /** The open calls that wait for changes. */
     private final Set<WatchingCall> calls = ConcurrentHashMap.newKeySet();
 
+    private final LongAdder streamCount = new LongAdder();
     private final LongSupplier authRevision;
 
     private final AtomicLong sendBufferBytes = new AtomicLong();
@@ -108,7 +109,8 @@ public final class WatchDispatcher implements AutoCloseable {
 
     /**
      * @param stores supplies the current store
-     * @param authRevision supplies a number that changes whenever any permission does
+     * @param authRevision supplies a number that changes whenever a user may have lost a read
+     *     permission
      */
     public WatchDispatcher(
             Supplier<Store> stores, LongSupplier authRevision, MemoryAccount memory) {
@@ -238,14 +240,18 @@ public final class WatchDispatcher implements AutoCloseable {
     }
 
     public void register(WatchingCall call) {
-        calls.add(call);
+        if (calls.add(call) && call instanceof WatchStream) {
+            streamCount.increment();
+        }
         if (closed) {
             call.stop();
         }
     }
 
     public void unregister(WatchingCall call) {
-        calls.remove(call);
+        if (calls.remove(call) && call instanceof WatchStream) {
+            streamCount.decrement();
+        }
     }
 
     WatchSendQueue newSendQueue(CallContext call) {
@@ -262,7 +268,7 @@ public final class WatchDispatcher implements AutoCloseable {
         out.gauge(
                 "etcd_debugging_mvcc_watch_stream_total",
                 "Total number of watch streams.",
-                calls.stream().filter(WatchStream.class::isInstance).count());
+                streamCount.sum());
         out.gauge("etcd_debugging_mvcc_watcher_total", "Total number of watchers.", watchers.all());
         out.gauge(
                 "etcd_debugging_mvcc_slow_watcher_total",

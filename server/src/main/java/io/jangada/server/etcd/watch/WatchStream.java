@@ -135,7 +135,7 @@ final class WatchStream
                 }));
         out.setOnCancelHandler(() -> call.execute(this::end));
         this.user = call.caller().name();
-        this.checkedAuthRevision = executor.guard().revision();
+        this.checkedAuthRevision = executor.guard().readRestrictedRevision();
         dispatcher.register(this);
         out.disableAutoRequest();
         out.request(1);
@@ -157,7 +157,7 @@ final class WatchStream
      * do not notice when a single watcher is cancelled.
      */
     private void enforcePermissions() {
-        long now = executor.guard().revision();
+        long now = executor.guard().readRestrictedRevision();
         if (now != checkedAuthRevision
                 && subscriptions.values().stream()
                         .anyMatch(each ->
