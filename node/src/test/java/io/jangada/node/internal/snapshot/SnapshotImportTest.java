@@ -128,6 +128,24 @@ class SnapshotImportTest extends DurableClusterTestBase {
         awaitSum(world.restart(empty()), 53);
     }
 
+    /** A member that campaigns ignores a received snapshot, which its machine then has alone. */
+    @Test
+    void restoresANewerSnapshotOverAnImportThatTheCoreIgnored() {
+        stallAfterStep(2);
+        world.partitioned.add(empty().id);
+        world.until(() -> world.leader().counter.openSnapshots == 0);
+        resume();
+        add(50);
+        assertThat(empty().counter.sum).isEqualTo(50);
+        assertThat(empty().member.status().lastLogIndex()).isZero();
+
+        world.partitioned.clear();
+        awaitSum(empty(), 100);
+        assertThat(empty().counter.indexes).isEmpty();
+        add(1);
+        awaitSum(world.restart(empty()), 101);
+    }
+
     @Test
     void refusesAChunkOfAnotherExport() {
         VirtualMember leader = world.leader();
