@@ -115,10 +115,11 @@ public final class SessionExpirer {
         }
     }
 
-    /** Returns one command's worth of the timers that have run out, oldest session first. */
+    /** Returns one command's worth of the timers that ran out first, in the sessions' order. */
     private List<IdleTimer> findDue(long now) {
         List<Session> due = new ArrayList<>();
-        for (Iterator<Session> queued = byDeadline.iterator(); queued.hasNext(); ) {
+        Iterator<Session> queued = byDeadline.iterator();
+        while (queued.hasNext() && due.size() < sessionsPerCommand) {
             visits++;
             Session session = queued.next();
             if (now - deadlineNanos(session) < 0) {
@@ -131,7 +132,7 @@ public final class SessionExpirer {
             }
         }
         due.sort(Comparator.comparingLong(session -> session.id.index()));
-        return due.stream().limit(sessionsPerCommand).map(session -> session.timer).toList();
+        return due.stream().map(session -> session.timer).toList();
     }
 
     private static long deadlineNanos(Session session) {

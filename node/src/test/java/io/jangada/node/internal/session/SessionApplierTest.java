@@ -323,4 +323,20 @@ class SessionApplierTest {
         LongStream.of(6, 8).forEach(scanAt);
         assertThat(expired).as("a restore starts new timers").hasSize(2);
     }
+
+    @Test
+    void expirerVisitsEachOfManyDueSessionsAFewTimes() {
+        int sessions = 1000;
+        for (int i = 1; i <= sessions; i++) {
+            table.open(new SessionId(i, 1), 1000);
+        }
+        SessionExpirer expirer = new SessionExpirer(table, 10 * Long.BYTES);
+        List<Long> expired = new ArrayList<>();
+        for (long seconds = 0; seconds <= sessions / 10; seconds++) {
+            expirer.expireIdle(
+                    seconds * 1_000_000_000, command -> expired.addAll(command.lastUsedIndexes()));
+        }
+        assertThat(expired).isEqualTo(LongStream.rangeClosed(1, sessions).boxed().toList());
+        assertThat(expirer.visits()).isLessThanOrEqualTo(3L * sessions);
+    }
 }
