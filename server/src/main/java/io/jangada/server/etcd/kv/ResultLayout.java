@@ -15,9 +15,7 @@ import io.jangada.kv.StoredPairs;
 import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.streaming.MessageLayout;
 
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Queue;
 
 /**
  * Describes the response to a result without loading its values. The response is the one that
@@ -147,13 +145,13 @@ final class ResultLayout {
     }
 
     /**
-     * Loads stored pairs in batches. It keeps none that it has handed out, so a large one can be
-     * dropped and loaded again.
+     * Loads stored pairs in batches. A pair that is loaded again comes from its batch, because a
+     * list that scans may have passed it.
      */
-    private static final class ReadAheadPairs implements MessageLayout.Elements {
+    static final class ReadAheadPairs implements MessageLayout.Elements {
         private final StoredPairs stored;
-        private final Queue<KeyValue> ahead = new ArrayDeque<>();
-        private int nextIndex;
+        private List<KeyValue> batch = List.of();
+        private int start;
 
         ReadAheadPairs(StoredPairs stored) {
             this.stored = stored;
@@ -166,23 +164,24 @@ final class ResultLayout {
 
         @Override
         public int bytes(int index) {
-            return pairBytes(from(index).element());
+            return pairBytes(pair(index));
         }
 
         @Override
         public Message load(int index) {
-            KeyValue pair = from(index).remove();
-            nextIndex++;
+            KeyValue pair = pair(index);
+            if (index == count() - 1 || pairBytes(pair) > READ_AHEAD_BYTES) {
+                batch = List.of(); // The response's memory covers one batch of small pairs.
+            }
             return ResponseMapper.keyValue(pair);
         }
 
-        private Queue<KeyValue> from(int index) {
-            if (ahead.isEmpty() || index != nextIndex) {
-                ahead.clear();
-                ahead.addAll(stored.read(index, READ_AHEAD_BYTES));
-                nextIndex = index;
+        private KeyValue pair(int index) {
+            if (index < start || index >= start + batch.size()) {
+                batch = stored.read(index, READ_AHEAD_BYTES);
+                start = index;
             }
-            return ahead;
+            return batch.get(index - start);
         }
     }
 

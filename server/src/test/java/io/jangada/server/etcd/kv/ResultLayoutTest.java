@@ -16,6 +16,7 @@ import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Span;
 import io.jangada.kv.Store;
+import io.jangada.kv.StoredPairs;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.MemoryEngineDirectory;
@@ -27,6 +28,7 @@ import io.jangada.server.streaming.PieceWriter;
 import io.jangada.server.streaming.StreamedMessage;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -125,6 +127,17 @@ final class ResultLayoutTest {
         Result.DeleteResult delete =
                 (Result.DeleteResult) apply(store, new DeleteRange(Span.ALL, true));
         assertSameEncoding(ResultLayout.of(HEADER, delete), ResponseMapper.delete(HEADER, delete));
+    }
+
+    @Test
+    void loadsASmallPairAgainWithoutTheStore() {
+        StoredPairs stored =
+                (StoredPairs) ((Result.RangeResult) filled(true).range(ALL, streaming())).kvs();
+        MessageLayout.Elements pairs = new ResultLayout.ReadAheadPairs(stored);
+        Message first = pairs.load(0);
+        stored.close();
+
+        assertThat(pairs.load(0)).isEqualTo(first);
     }
 
     private static ResultBudget streaming() {
