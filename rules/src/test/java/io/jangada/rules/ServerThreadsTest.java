@@ -19,6 +19,7 @@ final class ServerThreadsTest {
                         "etcd.watch.WatchDispatcher",
                         // Steps of one call, as asynchronous stages of a future.
                         "console.PeerReports",
+                        "etcd.maintenance.MaintenanceService",
                         "etcd.session.SessionService",
                         "streaming.PieceWriter",
                         // Threads of the process, which precede or outlive a member.
