@@ -116,9 +116,13 @@ final class KvOnDiskTest {
     @Test
     void singleKeyThatIsNotCachedIsReadOffTheEventLoop() throws Exception {
         int before = engine.diskReads();
-        assertThat(kv.range(ABSENT).getCount()).isZero();
-        assertThat(kv.range(ABSENT.toBuilder().setSerializable(true).build()).getCount()).isZero();
-        assertThat(kv.withCompression("gzip").range(ABSENT).getCount()).isZero();
+        // The store remembers the last key that it did not find.
+        RangeRequest.Builder get = RangeRequest.newBuilder();
+        assertThat(kv.range(get.setKey(text("absent1")).build()).getCount()).isZero();
+        assertThat(kv.withCompression("gzip").range(get.setKey(text("absent2")).build()).getCount())
+                .isZero();
+        assertThat(kv.range(get.setKey(text("absent3")).setSerializable(true).build()).getCount())
+                .isZero();
         TxnRequest txn =
                 TxnRequest.newBuilder()
                         .addCompare(Compare.newBuilder().setKey(text("absent")).setVersion(0))

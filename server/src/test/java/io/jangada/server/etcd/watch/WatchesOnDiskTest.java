@@ -367,7 +367,9 @@ final class WatchesOnDiskTest {
 
     @Test
     void failedEngineEndsCallsAndNoThread() throws Exception {
-        var stream = watch(prefix("k"));
+        // New events come from the write buffer, but these previous values have left it.
+        fill(5, "v".repeat(200_000), 0);
+        var stream = watch(prefix("k").setPrevKv(true));
         LockRequest lock = LockRequest.newBuilder().setName(text("lock")).build();
         LeaderRequest leader = LeaderRequest.newBuilder().setName(text("e")).build();
         engine.failing = true;
