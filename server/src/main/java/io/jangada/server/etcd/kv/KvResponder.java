@@ -77,14 +77,7 @@ final class KvResponder {
                     message,
                     strategy.heldBytes(result, executor.memory())
                             + ResultMemory.scanBytes(result)
-                            + (ResultMemory.hasStoredPairs(result)
-                                    ? Math.min(
-                                            ResultLayout.READ_AHEAD_BYTES,
-                                            Math.max(
-                                                    0,
-                                                    ResultBudget.bytesOf(result)
-                                                            - layout.elementBytesMax()))
-                                    : 0)
+                            + readAheadBytes(result, layout.elementBytesMax())
                             + StreamedMessage.workingBytes(layout, call.isJson())
                             - strategy.sharedBytes(layout));
         } catch (RuntimeException | OutOfMemoryError failure) {
@@ -93,7 +86,12 @@ final class KvResponder {
         }
     }
 
-    /** Returns the threads that read {@code result}. Its scans must not delay reads of one key. */
+    /** A batch of pairs uses the room of the largest one, unless the response may give that up. */
+private static long readAheadBytes(Result result, int largestBytes) {
+long room = ResultLayout.READ_AHEAD_BYTES - (largestBytes > StreamedMessage.PIECE_BYTES ? 0L : largestBytes);
+return ResultMemory.hasStoredPairs(result) ? Math.max(0, Math.min(room, ResultBudget.bytesOf(result) - largestBytes)) : 0; }
+
+/** Returns the threads that read {@code result}. Its scans must not delay reads of one key. */
     Executor threadsFor(Result result) {
         return ResultMemory.scanBytes(result) > 0
                 ? call.blockingExecutor()
