@@ -87,11 +87,16 @@ final class KvResponder {
     }
 
     /** A batch of pairs uses the room of the largest one, unless the response may give that up. */
-private static long readAheadBytes(Result result, int largestBytes) {
-long room = ResultLayout.READ_AHEAD_BYTES - (largestBytes > StreamedMessage.PIECE_BYTES ? 0L : largestBytes);
-return ResultMemory.hasStoredPairs(result) ? Math.max(0, Math.min(room, ResultBudget.bytesOf(result) - largestBytes)) : 0; }
+    private static long readAheadBytes(Result result, int largestBytes) {
+        long room =
+                ResultLayout.READ_AHEAD_BYTES
+                        - (largestBytes > StreamedMessage.PIECE_BYTES ? 0L : largestBytes);
+        return ResultMemory.hasStoredPairs(result)
+                ? Math.max(0, Math.min(room, ResultBudget.bytesOf(result) - largestBytes))
+                : 0;
+    }
 
-/** Returns the threads that read {@code result}. Its scans must not delay reads of one key. */
+    /** Returns the threads that read {@code result}. Its scans must not delay reads of one key. */
     Executor threadsFor(Result result) {
         return ResultMemory.scanBytes(result) > 0
                 ? call.blockingExecutor()

@@ -230,7 +230,8 @@ final class KvOnDiskTest {
     @Test
     void failedEngineIsUnavailable() {
         engine.failing = true;
-        assertThatThrownBy(() -> kv.range(ABSENT.toBuilder().setKey(text("never read")).build())).hasMessageStartingWith("UNAVAILABLE");
+        assertThatThrownBy(() -> kv.range(ABSENT.toBuilder().setKey(text("never read")).build()))
+                .hasMessageStartingWith("UNAVAILABLE");
         assertThatThrownBy(() -> kv.range(LARGE)).hasMessageStartingWith("UNAVAILABLE");
         assertThatThrownBy(() -> kv.rangeStream(LARGE).next())
                 .hasMessageStartingWith("UNAVAILABLE");
