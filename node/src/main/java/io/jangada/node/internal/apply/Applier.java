@@ -92,7 +92,7 @@ public final class Applier<R> implements Part {
     /** The restorer of the snapshot that is being restored, or null. */
     private @Nullable Loader restorer;
 
-    /** Null unless an import is possible or under way. */
+    /** Null unless an import is possible or in progress. */
     private @Nullable ImportLoader importLoader;
 
     /** The index of the snapshot that the state machine has imported, or 0. */
