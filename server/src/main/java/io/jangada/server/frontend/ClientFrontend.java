@@ -17,12 +17,11 @@ import io.jangada.server.http.FileDescriptorBudget;
 import io.jangada.server.http.HttpHandler;
 import io.jangada.server.http.HttpServer;
 import io.jangada.server.http.RouteHandler;
-import io.jangada.server.http.ServerTlsConfigurer;
 import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.tls.SslHandlerFactory;
 import io.jangada.tls.Tls;
 import io.jangada.transport.Address;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.ssl.SslContext;
 
 import org.jspecify.annotations.Nullable;
 
@@ -149,12 +148,11 @@ public final class ClientFrontend implements AutoCloseable {
     }
 
     /** URLs with the same address share one port, which then serves the scheme of each. */
-    private List<HttpServer.Port> ports(String flag, List<MemberUrl> urls)
-            throws StartupException, IOException {
+    private List<HttpServer.Port> ports(String flag, List<MemberUrl> urls) throws StartupException {
         Tls tls = config.security().clients();
-        SslContext context =
+        SslHandlerFactory handlers =
                 tls != null && urls.stream().anyMatch(MemberUrl::isTls)
-                        ? ServerTlsConfigurer.newContext(tls)
+                        ? SslHandlerFactory.forClientPort(tls)
                         : null;
         List<HttpServer.Port> ports = new ArrayList<>();
         for (MemberUrl url : urls) {
@@ -162,9 +160,10 @@ public final class ClientFrontend implements AutoCloseable {
             boolean anyPort = address instanceof InetSocketAddress inet && inet.getPort() == 0;
             int same = ports.stream().map(HttpServer.Port::address).toList().indexOf(address);
             if (anyPort || same < 0) {
-                ports.add(new HttpServer.Port(address, !url.isTls(), url.isTls() ? context : null));
+                ports.add(
+                        new HttpServer.Port(address, !url.isTls(), url.isTls() ? handlers : null));
             } else if (url.isTls() == ports.get(same).plaintext()) {
-                ports.set(same, new HttpServer.Port(address, true, context));
+                ports.set(same, new HttpServer.Port(address, true, handlers));
             }
         }
         return ports;

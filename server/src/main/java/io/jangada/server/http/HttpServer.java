@@ -1,6 +1,7 @@
 package io.jangada.server.http;
 
 import io.jangada.server.admission.AcceptThrottle;
+import io.jangada.server.tls.SslHandlerFactory;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -8,7 +9,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.handler.ssl.SslContext;
 
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +58,7 @@ public final class HttpServer implements AutoCloseable {
      * @param plaintext whether clients may connect without TLS
      * @param tls null if clients may not connect with TLS
      */
-    public record Port(SocketAddress address, boolean plaintext, @Nullable SslContext tls) {
+    public record Port(SocketAddress address, boolean plaintext, @Nullable SslHandlerFactory tls) {
         public Port {
             if (!plaintext && tls == null) {
                 throw new IllegalArgumentException(

@@ -1,11 +1,11 @@
 package io.jangada.server.http;
 
+import io.jangada.server.tls.SslHandlerFactory;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     private final ClientConnection connection;
     private final HttpServer.Settings settings;
     private final boolean plaintext;
-    private final @Nullable SslContext tls;
+    private final @Nullable SslHandlerFactory tls;
     private @Nullable Future<?> timer;
     private boolean delayed;
 
@@ -47,7 +47,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             ClientConnection connection,
             HttpServer.Settings settings,
             boolean plaintext,
-            @Nullable SslContext tls) {
+            @Nullable SslHandlerFactory tls) {
         this.connection = connection;
         this.settings = settings;
         this.plaintext = plaintext;
@@ -74,7 +74,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             if (!connection.meter.tryGrow(ConnectionMeter.TLS_BYTES)) {
                 return;
             }
-            SslHandler handler = tls.newHandler(context.alloc());
+            SslHandler handler = tls.newHandler(context.channel());
             handler.setHandshakeTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             connection.tls = handler;
             replaceWith(

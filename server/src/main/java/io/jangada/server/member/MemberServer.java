@@ -22,12 +22,12 @@ import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.http.FileDescriptorBudget;
-import io.jangada.server.http.ServerTlsConfigurer;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.monitor.HeartbeatMonitor;
 import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.server.peer.PeerEndpoints;
+import io.jangada.server.tls.JdkTls;
 import io.jangada.transport.Address;
 import io.jangada.transport.GrpcTransport;
 import io.jangada.transport.TransportLimits;
@@ -154,7 +154,7 @@ public final class MemberServer implements AutoCloseable {
     private static GrpcTransport connect(
             ServerConfig config, MemoryBudget budget, Host<?> host, PeerEndpoints endpoints)
             throws StartupException {
-        ServerTlsConfigurer.ignoreServerNames();
+        JdkTls.ignoreServerNames();
         List<Address> listen = new ArrayList<>();
         for (MemberUrl url : config.listenPeerUrls()) {
             listen.add(url.prepareToListen("listen-peer-urls"));

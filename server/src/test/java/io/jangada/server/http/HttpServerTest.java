@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.jangada.server.support.TestCertificates;
 import io.jangada.server.support.TestHttpServer;
+import io.jangada.server.tls.SslHandlerFactory;
+import io.jangada.tls.Identity;
+import io.jangada.tls.Tls;
+import io.jangada.tls.Trust;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
@@ -14,24 +19,21 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.KeyStore;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-
-import javax.net.ssl.KeyManagerFactory;
 
 /** Connections whose bytes and clock the test drives. */
 final class HttpServerTest {
@@ -56,19 +58,18 @@ final class HttpServerTest {
                         handler.handle(exchange);
                     });
 
-    private EmbeddedChannel connect(@Nullable SslContext tls) {
+    private EmbeddedChannel connect(@Nullable SslHandlerFactory tls) {
         EmbeddedChannel client = new EmbeddedChannel();
         client.freezeTime();
         server.accept(client, new HttpServer.Port(new InetSocketAddress(0), tls == null, tls));
         return client;
     }
 
-    private static SslContext tlsWithoutKeys() throws Exception {
-        KeyStore empty = KeyStore.getInstance("PKCS12");
-        empty.load(null, null);
-        KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-        keys.init(empty, new char[0]);
-        return SslContextBuilder.forServer(keys).sslProvider(SslProvider.JDK).build();
+    private static SslHandlerFactory tls(Path folder) throws IOException {
+        TestCertificates files = new TestCertificates(folder).member("db");
+        Identity identity = Identity.of(files.file("db.crt"), files.file("db.key"));
+        return SslHandlerFactory.forClientPort(
+                new Tls(identity, Trust.insecureTrustAll(), false, Tls.PROTOCOLS, List.of()));
     }
 
     private static void send(EmbeddedChannel client, String bytes) {
@@ -132,8 +133,8 @@ final class HttpServerTest {
     }
 
     @Test
-    void closesConnectionThatStallsInTheTlsHandshake() throws Exception {
-        EmbeddedChannel client = connect(tlsWithoutKeys());
+    void closesConnectionThatStallsInTheTlsHandshake(@TempDir Path folder) throws Exception {
+        EmbeddedChannel client = connect(tls(folder));
         send(client, TLS_RECORD);
         advance(client, 9999);
         assertThat(client.isOpen()).isTrue();
@@ -377,9 +378,9 @@ final class HttpServerTest {
     }
 
     @Test
-    void drainClosesConnectionsThatHaveNoProtocolYet() throws Exception {
+    void drainClosesConnectionsThatHaveNoProtocolYet(@TempDir Path folder) throws Exception {
         EmbeddedChannel silent = connect(null);
-        EmbeddedChannel handshaking = connect(tlsWithoutKeys());
+        EmbeddedChannel handshaking = connect(tls(folder));
         send(handshaking, TLS_RECORD);
         server.startDraining();
         assertThat(List.of(silent, handshaking, connect(null))).noneMatch(EmbeddedChannel::isOpen);

@@ -1,0 +1,62 @@
+package io.jangada.server.tls;
+
+import io.jangada.tls.Identity;
+import io.jangada.tls.Tls;
+import io.jangada.transport.PeerTls;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.Executor;
+
+import javax.net.ssl.KeyManager;
+
+/** Creates the TLS handlers of one port, or of the connections to peers. Thread-safe. */
+public final class SslHandlerFactory {
+    /** A joining member creates new sockets for each call, and they share one factory. */
+    private static final Map<PeerTls, SslHandlerFactory> DIALERS =
+            Collections.synchronizedMap(new WeakHashMap<>());
+
+    private final SslContext jdk;
+
+    private SslHandlerFactory(TlsRole role, Tls tls) {
+        this.jdk = JdkTls.newContext(role, tls);
+    }
+
+    public static SslHandlerFactory forClientPort(Tls tls) {
+        return new SslHandlerFactory(TlsRole.CLIENT_PORT, tls);
+    }
+
+    public static SslHandlerFactory forPeerPort(PeerTls tls) {
+        return new SslHandlerFactory(TlsRole.PEER_PORT, presenting(tls.serves(), tls));
+    }
+
+    public static SslHandlerFactory forPeerDialer(PeerTls tls) {
+        return DIALERS.computeIfAbsent(
+                tls, _ -> new SslHandlerFactory(TlsRole.PEER_DIALER, presenting(tls.asks(), tls)));
+    }
+
+    /** The server's keys always come from files. */
+    private static Tls presenting(KeyManager keys, PeerTls tls) {
+        return new Tls((Identity) keys, tls.trust(), tls.mutual(), tls.protocols(), tls.suites());
+    }
+
+    /** Returns the handler for a connection that a port has accepted. */
+    public SslHandler newHandler(Channel accepted) {
+        return jdk.newHandler(accepted.alloc());
+    }
+
+    /**
+     * Returns the handler for a connection to a peer, whose certificate must name {@code host}.
+     *
+     * @param tasks runs the slow steps of the handshake, such as the validation of certificates
+     */
+    public SslHandler newHandler(
+            ByteBufAllocator allocator, String host, int port, Executor tasks) {
+        return jdk.newHandler(allocator, host, port, tasks);
+    }
+}
