@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import io.grpc.Server;
+import io.grpc.ServerBuilder;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
 import io.jangada.node.boot.BootGuard;
@@ -13,11 +14,13 @@ import io.jangada.transport.internal.connection.ConnectionGroup;
 import io.jangada.transport.internal.connection.OutboundConnection;
 import io.jangada.transport.internal.connection.PeerCounters;
 import io.jangada.transport.internal.connection.PeerService;
+import io.jangada.transport.internal.connection.TransportLoops;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.PeerDirectory;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.GrpcVersions;
+import io.jangada.transport.internal.socket.RaftLoopSockets;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 import io.jangada.transport.internal.socket.TransportHost;
 
@@ -32,7 +35,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -49,8 +51,7 @@ public final class GrpcTransport implements Transport {
     private final TransportSettings settings;
     private final HelloExchange helloExchange;
     private final @Nullable BootGuard bootGuard;
-    private final RateLimitedLog warnings =
-            new RateLimitedLog(System.getLogger(GrpcTransport.class.getName()));
+    private final RateLimitedLog warnings;
     private final PeerDirectory peers;
     private final ConcurrentSkipListMap<ServerId, PeerCounters> counters =
             new ConcurrentSkipListMap<>();
@@ -60,6 +61,7 @@ public final class GrpcTransport implements Transport {
 
     private final TransportHost host;
     private final PeerSockets sockets;
+    private final TransportLoops loops;
     // Written once by start, read by every sender.
     private volatile Map<ConnectionType, ConnectionGroup> groups = Map.of();
     private @Nullable PeerService service;
@@ -101,6 +103,10 @@ public final class GrpcTransport implements Transport {
             Supplier<PeerSockets> newSockets) {
         this.host = TransportHost.of(newSockets);
         this.sockets = host.get();
+        this.loops = TransportLoops.of(sockets);
+        this.warnings =
+                new RateLimitedLog(
+                        System.getLogger(GrpcTransport.class.getName()), loops::runOffRaftLoop);
         this.bootGuard = bootGuard;
         this.settings = settings;
         this.peers = new PeerDirectory(settings, warnings, host.clock()::now);
@@ -135,8 +141,8 @@ public final class GrpcTransport implements Transport {
                         this::reconnectEarly,
                         this::counters,
                         warnings,
-                        (from, request, callback) ->
-                                requestHandler.answer(from, request, callback));
+                        (from, request, callback) -> requestHandler.answer(from, request, callback),
+                        loops::queueOnHandshakeLoop);
         server = listen(inbound);
         EnumMap<ConnectionType, ConnectionGroup> all = new EnumMap<>(ConnectionType.class);
         for (ConnectionType type : ConnectionType.values()) {
@@ -154,13 +160,14 @@ public final class GrpcTransport implements Transport {
             // This channel never connects. It shows here, and not later on an event loop, whether
             // gRPC's client side links.
             Address own = settings.listen().getFirst();
-            GrpcSockets.peerChannelBuilder(settings, own, sockets, sockets.nextEventLoop())
+            GrpcSockets.peerChannelBuilder(settings, own, sockets, loops.handshake())
                     .build()
                     .shutdownNow();
-            return GrpcSockets.serverBuilder(settings, sockets)
-                    .addService(inbound.definition())
-                    .build()
-                    .start();
+            ServerBuilder<?> builder = GrpcSockets.serverBuilder(settings, sockets);
+            if (own.tls() && sockets instanceof RaftLoopSockets shared) {
+                shared.offloadTlsHandshakes(builder);
+            }
+            return builder.addService(inbound.definition()).build().start();
         } catch (IOException failure) {
             throw new UncheckedIOException(
                     "cannot listen for peers on " + settings.listen(), failure);
@@ -170,7 +177,6 @@ public final class GrpcTransport implements Transport {
     }
 
     private ConnectionGroup newGroup(ConnectionType type, Receiver receiver) {
-        ScheduledExecutorService loop = sockets.nextEventLoop();
         return new ConnectionGroup(
                 peer ->
                         new OutboundConnection(
@@ -182,9 +188,8 @@ public final class GrpcTransport implements Transport {
                                 counters(peer),
                                 warnings,
                                 host,
-                                sockets,
-                                loop),
-                loop);
+                                loops),
+                loops.socketLoop(type));
     }
 
     /** A peer that calls this member knows it now, for example because it was just added. */
@@ -348,7 +353,11 @@ public final class GrpcTransport implements Transport {
             }
         }
         groups.values().forEach(ConnectionGroup::close);
-        boolean terminated = closeServer();
+        // The handshake loop closes the channels, for which their own loops must still run.
+        boolean terminated =
+                groups.isEmpty()
+                        || loops.awaitHandshakeLoop(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        terminated &= closeServer();
         terminated &= sockets.shutdown(Duration.ofSeconds(CLOSE_TIMEOUT_SECONDS));
         if (!terminated) {
             warnings.warn(

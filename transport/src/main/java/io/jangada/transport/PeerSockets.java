@@ -22,8 +22,8 @@ public interface PeerSockets {
     String THREAD_NAME = "jangada-peer";
 
     /**
-     * The number of event loops. There is one for each connection type, so that writing a snapshot
-     * chunk does not delay other frames.
+     * The number of event loops: one for the control and append connections, one for snapshots, and
+     * one for handshakes, which may wait for the disk.
      */
     int EVENT_LOOP_COUNT = ConnectionType.values().length;
 

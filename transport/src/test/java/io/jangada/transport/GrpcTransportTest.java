@@ -14,6 +14,7 @@ import io.jangada.testing.FreePorts;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.EncodedFrame;
 import io.jangada.transport.internal.connection.OutboundConnection;
+import io.jangada.transport.internal.connection.TransportLoops;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
 import org.junit.jupiter.api.AfterEach;
@@ -23,12 +24,9 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Executor;
 
 /** Tests two transports that are connected over loopback. */
 class GrpcTransportTest {
@@ -225,13 +223,18 @@ class GrpcTransportTest {
     }
 
     @Test
-    void eachConnectionTypeHasItsOwnEventLoop() {
-        PeerSockets sockets = new ShadedPeerSockets();
-        Set<Executor> different = new HashSet<>();
-        for (int lane = 0; lane < ConnectionType.values().length; lane++) {
-            different.add(sockets.nextEventLoop());
-        }
-        assertThat(different).hasSize(3);
+    void snapshotsAndHandshakesHaveEventLoopsOfTheirOwn() {
+        ShadedPeerSockets sockets = new ShadedPeerSockets();
+        TransportLoops loops = TransportLoops.of(sockets);
+        assertThat(loops.socketLoop(ConnectionType.CONTROL))
+                .isSameAs(loops.socketLoop(ConnectionType.APPEND))
+                .isSameAs(sockets.raftLoop());
+        assertThat(
+                        List.of(
+                                loops.raft(),
+                                loops.handshake(),
+                                loops.socketLoop(ConnectionType.SNAPSHOT)))
+                .doesNotHaveDuplicates();
         assertThat(sockets.shutdown(Duration.ofSeconds(5))).isTrue();
     }
 

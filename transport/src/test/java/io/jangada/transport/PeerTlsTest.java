@@ -24,6 +24,7 @@ import io.jangada.transport.internal.connection.OutboundConnection;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.PeerDirectory;
 import io.jangada.transport.internal.socket.GrpcSockets;
+import io.jangada.transport.internal.socket.RaftLoopSockets;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -38,13 +39,17 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Logger;
+
+import javax.net.ssl.X509ExtendedKeyManager;
 
 /** Tests mutual TLS between members. Each has its own host: 127.0.0.1, 127.0.0.2 and so on. */
 final class PeerTlsTest {
@@ -121,6 +126,39 @@ final class PeerTlsTest {
             assertThat(a.send(2, TestTransport.heartbeat(7))).isTrue();
             assertThat(b.next().frame()).isEqualTo(TestTransport.heartbeat(7));
         }
+    }
+
+    @Test
+    void raftLoopDeliversFramesAndComputesNoHandshake() throws Exception {
+        Set<String> handshakeThreads = ConcurrentHashMap.newKeySet();
+        PeerTls plain = tls(authority, 2);
+        X509ExtendedKeyManager keys =
+                new ObservedKeyManager(
+                        plain.serves(),
+                        () -> handshakeThreads.add(Thread.currentThread().getName()));
+        PeerTls observed =
+                new PeerTls(
+                        keys,
+                        keys,
+                        plain.trust(),
+                        true,
+                        Tls.PROTOCOLS,
+                        List.of(),
+                        (certificate, host) -> {
+                            handshakeThreads.add(Thread.currentThread().getName());
+                            return Names.covers(certificate, host);
+                        });
+        try (TestTransport a = new TestTransport(settings(1, tls(authority, 1))).start();
+                TestTransport b = new TestTransport(settings(2, observed)).start()) {
+            a.awaitConnected();
+            b.awaitConnected();
+            Await.until(() ->
+                    a.send(2, TestTransport.heartbeat(7))
+                            && b.deliveryThread.startsWith(RaftLoopSockets.RAFT_THREAD_NAME));
+        }
+        assertThat(handshakeThreads)
+                .isNotEmpty()
+                .noneMatch(name -> name.startsWith(RaftLoopSockets.RAFT_THREAD_NAME));
     }
 
     @Test

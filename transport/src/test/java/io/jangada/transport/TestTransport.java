@@ -73,6 +73,8 @@ public final class TestTransport implements Transport.Receiver, Incarnations, Au
     final AtomicBoolean full = new AtomicBoolean();
     final AtomicInteger deliveries = new AtomicInteger();
 
+    volatile String deliveryThread = "";
+
     /** The election timeout that this member advertises. */
     volatile long electionTimeoutMillis;
 
@@ -188,6 +190,7 @@ public final class TestTransport implements Transport.Receiver, Incarnations, Au
     @Override
     public int receive(ServerId from, List<Frame> frames) {
         deliveries.incrementAndGet();
+        deliveryThread = Thread.currentThread().getName();
         if (full.get()) {
             return frames.size();
         }

@@ -22,7 +22,7 @@ public final class ConnectionGroup {
     // Replaced under the lock of the transport, read by every sender.
     private volatile SortedMap<ServerId, OutboundConnection> connections = new TreeMap<>();
 
-    /** The factory must create connections that run on {@code loop}. */
+    /** The factory must create connections whose sockets are on {@code loop}. */
     public ConnectionGroup(Function<ServerId, OutboundConnection> factory, Executor loop) {
         this.factory = factory;
         this.loop = loop;
@@ -55,7 +55,7 @@ public final class ConnectionGroup {
         });
     }
 
-    /** Wakes the event loop if any connection has queued frames and no drain scheduled. */
+    /** Queues a drain on the event loop if any connection has frames and no drain scheduled. */
     public void flush() {
         boolean needsDrain = false;
         for (OutboundConnection connection : connections.values()) {

@@ -15,7 +15,6 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
-import io.jangada.transport.PeerSockets;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.ConnectionType;
@@ -42,7 +41,6 @@ import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -54,7 +52,8 @@ import javax.net.ssl.SSLHandshakeException;
  * The outbound connection of one type to one peer. It connects, sends the hello, drains its queue
  * into the stream, and reconnects with backoff.
  *
- * <p>One event loop owns its state. Other threads only add frames to the {@link SendQueue}.
+ * <p>The handshake loop owns its state, because the answer to a hello may have to be stored. The
+ * socket's loop writes to the stream. Other threads only add frames to the {@link SendQueue}.
  */
 public final class OutboundConnection {
     private static final Logger LOG = System.getLogger(OutboundConnection.class.getName());
@@ -71,16 +70,18 @@ public final class OutboundConnection {
     private final PeerCounters counters;
     private final RateLimitedLog warnings;
     private final TransportHost host;
-    private final PeerSockets sockets;
-    private final ScheduledExecutorService loop;
+    private final TransportLoops loops;
+    private final ScheduledExecutorService socketLoop;
     private final SendQueue queue;
 
     private List<Address> addresses = List.of();
-    private @Nullable Attempt attempt;
     private @Nullable Future<?> reconnect;
     private int attempts;
     private int consecutiveFailures;
     private boolean closed;
+
+    // Read by the socket's loop.
+    private volatile @Nullable Attempt attempt;
 
     // Read by every sender.
     private volatile boolean refused;
@@ -94,8 +95,7 @@ public final class OutboundConnection {
             PeerCounters counters,
             RateLimitedLog warnings,
             TransportHost host,
-            PeerSockets sockets,
-            ScheduledExecutorService loop) {
+            TransportLoops loops) {
         this.settings = settings;
         this.limits = settings.limits();
         this.peer = peer;
@@ -105,8 +105,8 @@ public final class OutboundConnection {
         this.counters = counters;
         this.warnings = warnings;
         this.host = host;
-        this.sockets = sockets;
-        this.loop = loop;
+        this.loops = loops;
+        this.socketLoop = loops.socketLoop(type);
         this.queue = new SendQueue(limits);
     }
 
@@ -145,7 +145,7 @@ public final class OutboundConnection {
         }
         return switch (queue.offer(encoded)) {
             case QUEUED -> true;
-            case NEEDS_DRAIN -> runOnLoop(this::drain);
+            case NEEDS_DRAIN -> runOnSocketLoop(this::drain);
             case DROPPED -> false;
         };
     }
@@ -155,13 +155,15 @@ public final class OutboundConnection {
      * thread.
      */
     public void ask(Bytes request, long timeoutNanos, Consumer<@Nullable Bytes> callback) {
+        Consumer<@Nullable Bytes> offloaded =
+                response -> loops.runOffRaftLoop(() -> callback.accept(response));
         boolean submitted =
-                runOnLoop(() -> {
+                runOnSocketLoop(() -> {
                     Attempt current = attempt;
                     if (current == null || !current.accepted) {
-                        callback.accept(null);
+                        offloaded.accept(null);
                     } else {
-                        current.ask(request, timeoutNanos, callback);
+                        current.ask(request, timeoutNanos, offloaded);
                     }
                 });
         if (!submitted) {
@@ -186,13 +188,15 @@ public final class OutboundConnection {
      * longer among them.
      */
     void updateAddresses(List<Address> next) {
-        runOnLoop(() -> {
+        // Always queued, because the caller holds a lock that the driver takes too.
+        loops.queueOnHandshakeLoop(() -> {
+            Attempt current = attempt;
             boolean first = addresses.isEmpty();
             addresses = next;
             if (first) {
                 connect();
-            } else if (attempt != null && !next.contains(attempt.address)) {
-                attempt.call.cancel("the peer's address has changed", null);
+            } else if (current != null && !next.contains(current.address)) {
+                current.cancel("the peer's address has changed");
             }
         });
     }
@@ -202,7 +206,7 @@ public final class OutboundConnection {
      * peer to found the cluster. May be called on any thread.
      */
     public void reconnectEarly() {
-        runOnLoop(() -> {
+        runOnHandshakeLoop(() -> {
             boolean urgent = refused || helloExchange.founding().hasEmptyLog();
             if (urgent && attempt == null && reconnect != null && reconnect.cancel(false)) {
                 connect();
@@ -213,34 +217,29 @@ public final class OutboundConnection {
     /** Closes the connection permanently. */
     void close() {
         queue.close();
-        runOnLoop(() -> {
+        runOnHandshakeLoop(() -> {
             closed = true;
             Attempt last = attempt;
             if (last != null) {
                 // Shut down now: the event loop may be gone by the time the call ends.
-                last.call.cancel("this member closed the connection", null);
-                last.channel.shutdownNow();
+                last.cancel("this member closed the connection");
+                runOnSocketLoop(last.channel::shutdownNow);
             }
         });
     }
 
-    private boolean runOnLoop(Runnable task) {
-        try {
-            if (sockets.isInEventLoop(loop)) {
-                task.run();
-            } else {
-                loop.execute(task);
-            }
-            return true;
-        } catch (RejectedExecutionException ignored) {
-            // The transport was closed meanwhile.
-            return false;
-        }
+    private void runOnHandshakeLoop(Runnable task) {
+        loops.runOn(loops.handshake(), task);
     }
 
-    /** Call it only from the event loop, which therefore cannot have terminated. */
+    private boolean runOnSocketLoop(Runnable task) {
+        return loops.runOn(socketLoop, task);
+    }
+
+    /** Call it only from the handshake loop, which therefore cannot have terminated. */
     private void schedule(Runnable task, long delayNanos) {
-        var unused = host.timer().schedule(loop, task, delayNanos, TimeUnit.NANOSECONDS);
+        var unused =
+                host.timer().schedule(loops.handshake(), task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private void connect() {
@@ -269,7 +268,7 @@ public final class OutboundConnection {
         return helloExchange.helloHeaders(peer, type, receiver.electionTimeoutMillis());
     }
 
-    /** Sends queued frames for as long as gRPC's flow control allows. Runs on the event loop. */
+    /** Sends queued frames for as long as gRPC's flow control allows. Runs on the socket's loop. */
     void drain() {
         Attempt current = attempt;
         if (current == null || !current.accepted) {
@@ -277,7 +276,7 @@ public final class OutboundConnection {
         }
         // If gRPC is not ready, the drain stays scheduled and onReady resumes it.
         boolean more = true;
-        while (more && current.call.isReady()) {
+        while (more && !current.cancelled && current.call.isReady()) {
             SendQueue.PolledBatch polled = queue.pollBatch();
             more = polled.more();
             if (polled.batch().isEmpty()) {
@@ -298,7 +297,7 @@ public final class OutboundConnection {
         refused = false;
         helloExchange.boots().onAccepted(peer);
         queue.open(); // before the peer counts as connected
-        drain();
+        runOnSocketLoop(this::drain);
         if (type.carriesRaftMessages()) {
             counters.activeOut.incrementAndGet();
         }
@@ -320,7 +319,8 @@ public final class OutboundConnection {
                 ROUND_TRIP_INTERVAL_NANOS,
                 response -> {
                     if (response != null) {
-                        counters.roundTripListener.accept(host.clock().now() - startNanos);
+                        long nanos = host.clock().now() - startNanos;
+                        loops.runOffRaftLoop(() -> counters.roundTripListener.accept(nanos));
                     }
                 });
         schedule(() -> measureRoundTrip(current), ROUND_TRIP_INTERVAL_NANOS);
@@ -348,7 +348,12 @@ public final class OutboundConnection {
         }
         Duration wait = refused ? limits.backoffRefused() : backoff(limits, consecutiveFailures++);
         reconnect =
-                host.timer().schedule(loop, this::connect, jittered(wait), TimeUnit.NANOSECONDS);
+                host.timer()
+                        .schedule(
+                                loops.handshake(),
+                                this::connect,
+                                jittered(wait),
+                                TimeUnit.NANOSECONDS);
         if (mayHaveLostFrames) {
             receiver.lost(peer);
         }
@@ -385,6 +390,11 @@ public final class OutboundConnection {
 
     /** gRPC describes every failure of a socket or a TLS handshake as "io exception". */
     private static String describe(Status status) {
+        if (status.getCause() instanceof SSLHandshakeException failure
+                && failure.getCause() instanceof CertificateException untrusted
+                && untrusted.getMessage() != null) {
+            return untrusted.getMessage(); // A native engine's own message does not say why.
+        }
         return status.getCause() instanceof IOException cause && cause.getMessage() != null
                 ? cause.getMessage()
                 : String.valueOf(status.getDescription());
@@ -457,12 +467,17 @@ public final class OutboundConnection {
         private final ManagedChannel channel;
         private final ClientCall<FrameBatch, FrameBatch> call;
         private final long startNanos = host.clock().now();
-        private boolean accepted;
+        private volatile boolean accepted;
         private boolean timedOut;
+
+        // Owned by the socket's loop.
+        private boolean cancelled;
 
         Attempt(Address address) {
             this.address = address;
-            this.channel = GrpcSockets.peerChannelBuilder(settings, address, sockets, loop).build();
+            this.channel =
+                    GrpcSockets.peerChannelBuilder(settings, address, loops.sockets(), socketLoop)
+                            .build();
             this.call = channel.newCall(PeerProtocol.FRAMES, CallOptions.DEFAULT);
         }
 
@@ -501,23 +516,31 @@ public final class OutboundConnection {
         void onConnectTimeout() {
             if (this == attempt && !accepted) {
                 timedOut = true;
-                call.cancel("the peer did not respond to the hello in time", null);
+                cancel("the peer did not respond to the hello in time");
             }
+        }
+
+        /** A call is not thread-safe, so the loop that writes to it also cancels it. */
+        void cancel(String reason) {
+            runOnSocketLoop(() -> {
+                cancelled = true;
+                call.cancel(reason, null);
+            });
         }
 
         @Override
         public void onHeaders(Metadata headers) {
-            runOnLoop(() -> onAccepted(this));
+            runOnHandshakeLoop(() -> onAccepted(this));
         }
 
         @Override
         public void onReady() {
-            runOnLoop(OutboundConnection.this::drain);
+            runOnSocketLoop(OutboundConnection.this::drain);
         }
 
         @Override
         public void onClose(Status status, Metadata trailers) {
-            runOnLoop(() -> onClosed(this, status, trailers));
+            runOnHandshakeLoop(() -> onClosed(this, status, trailers));
         }
     }
 }

@@ -4,6 +4,7 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCalls;
@@ -29,6 +30,7 @@ import io.jangada.transport.internal.handshake.HandshakeErrors;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.PeerDirectory;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
+import io.jangada.transport.internal.socket.RaftLoopSockets;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +38,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -49,6 +52,9 @@ import javax.net.ssl.SSLSession;
  * connection type, and a newer stream replaces the older one.
  */
 public final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
+    /** The most calls that wait for the handshake loop. */
+    private static final int WAITING_CALLS_MAX = 256;
+
     private final TransportLimits limits;
     private final HelloExchange helloExchange;
     private final Receiver receiver;
@@ -58,6 +64,7 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
     private final Function<ServerId, PeerCounters> counters;
     private final RateLimitedLog warnings;
     private final Answerer requestHandler;
+    private final HandshakeOffloader offloader;
     // Shared by the event loops of all connections.
     private final Map<StreamKey, InboundStream> streams = new ConcurrentHashMap<>();
     private volatile boolean closed;
@@ -77,7 +84,8 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
             Consumer<ServerId> onMemberConnected,
             Function<ServerId, PeerCounters> counters,
             RateLimitedLog warnings,
-            Answerer requestHandler) {
+            Answerer requestHandler,
+            Executor handshakeLoop) {
         this.limits = limits;
         this.helloExchange = helloExchange;
         this.receiver = receiver;
@@ -87,17 +95,22 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
         this.counters = counters;
         this.warnings = warnings;
         this.requestHandler = requestHandler;
+        this.offloader = new HandshakeOffloader(handshakeLoop, WAITING_CALLS_MAX);
     }
 
     public ServerServiceDefinition definition() {
-        return ServerServiceDefinition.builder(PeerProtocol.SERVICE)
-                .addMethod(PeerProtocol.FRAMES, this)
-                .addMethod(PeerProtocol.MEMBERS, ServerCalls.asyncUnaryCall(this::handleMembers))
-                .addMethod(
-                        PeerProtocol.FORMER_MEMBER,
-                        ServerCalls.asyncUnaryCall(this::handleFormerMember))
-                .addMethod(PeerProtocol.ASK, this::startAskCall)
-                .build();
+        ServerServiceDefinition methods =
+                ServerServiceDefinition.builder(PeerProtocol.SERVICE)
+                        .addMethod(PeerProtocol.FRAMES, this)
+                        .addMethod(
+                                PeerProtocol.MEMBERS,
+                                ServerCalls.asyncUnaryCall(this::handleMembers))
+                        .addMethod(
+                                PeerProtocol.FORMER_MEMBER,
+                                ServerCalls.asyncUnaryCall(this::handleFormerMember))
+                        .addMethod(PeerProtocol.ASK, this::startAskCall)
+                        .build();
+        return ServerInterceptors.intercept(methods, offloader);
     }
 
     /** Returns the committed configuration to a server that wants to join. */
@@ -252,6 +265,10 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
             HelloExchange.Accepted hello,
             HelloExchange.@Nullable Provisional provisional) {
         InboundStream stream = new InboundStream(call, hello, provisional);
+        Runnable moveToRaftLoop = call.getAttributes().get(RaftLoopSockets.MOVE_TO_RAFT_LOOP);
+        if (moveToRaftLoop != null && provisional == null && hello.type().carriesRaftMessages()) {
+            moveToRaftLoop.run();
+        }
         call.sendHeaders(new Metadata());
         if (hello.type().carriesRaftMessages()) {
             stream.peerCounters.countInboundStream();
@@ -296,8 +313,7 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
         private final BootGuard.@Nullable Connection guarded;
 
         private final PeerCounters peerCounters;
-        // Guarded by this. The stream is ended by its own event loop or by that of its replacement,
-        // and must deliver nothing afterwards.
+        // Guarded by this. Any thread may end the stream, which must deliver nothing afterwards.
         private boolean ended;
         private boolean probed;
 
@@ -355,32 +371,56 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
                 end(Status.INVALID_ARGUMENT.withDescription(malformed.what()));
                 return;
             }
+            onFrames(frames, bytes.size());
+        }
+
+        private void onFrames(List<Frame> frames, int bytes) {
             if (provisional != null || isFenced()) {
                 endIfOutOfDate(); // the sender may only now have been removed or replaced
             }
-            if (deliver(frames)) {
-                peerCounters.receivedBytes.add(bytes.size());
+            // Read first: a peer that has not accepted this member cannot be a new partner yet.
+            boolean mutual = helloExchange.boots().isAcceptedBy(hello.from());
+            if (guarded != null && sharesFirstEntry(guarded, frames)) {
+                // The stream requests no further message until the partner is durable.
+                offloader.execute(
+                        call,
+                        () -> {
+                            if (isOpen()) {
+                                guarded.recordPartner();
+                                onFrames(frames, bytes);
+                            }
+                        });
+            } else if (deliver(frames, mutual)) {
+                peerCounters.receivedBytes.add(bytes);
                 peerCounters.receivedFrames.add(frames.size());
                 call.request(1);
             }
         }
 
-        private synchronized boolean deliver(List<Frame> frames) {
-            if (ended || closed) {
+        private static boolean sharesFirstEntry(BootGuard.Connection guarded, List<Frame> frames) {
+            for (Frame frame : frames) {
+                if (guarded.isFirstSharedEntry(frame.message())) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private synchronized boolean isOpen() {
+            return !ended && !closed;
+        }
+
+        private synchronized boolean deliver(List<Frame> frames, boolean mutual) {
+            if (!isOpen()) {
                 return false;
             }
             if (hello.type() == ConnectionType.CONTROL) {
                 // Not set at the hello, when an older stream could still deliver responses.
                 peerCounters.electionTimeoutMillis = hello.electionTimeoutMillis();
             }
-            if (!helloExchange.boots().isAcceptedBy(hello.from())) {
+            if (!mutual) {
                 peerCounters.refusedFrames.add(frames.size());
                 return true;
-            }
-            for (Frame frame : frames) {
-                if (guarded != null && guarded.isFirstSharedEntry(frame.message())) {
-                    guarded.recordPartner();
-                }
             }
             List<Frame> admitted =
                     provisional == null
@@ -415,6 +455,11 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
 
         @Override
         public void onCancel() {
+            markEnded();
+        }
+
+        @Override
+        public void onComplete() {
             markEnded();
         }
 

@@ -6,6 +6,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
@@ -22,6 +23,7 @@ public final class RateLimitedLog {
     private final Level level;
     private final long intervalNanos;
     private final LongSupplier clock;
+    private final Executor writer;
 
     /** When each lasting condition was last logged, oldest first. */
     private final LinkedHashMap<String, Long> conditions = new LinkedHashMap<>();
@@ -30,7 +32,12 @@ public final class RateLimitedLog {
     private long suppressed;
 
     public RateLimitedLog(Logger log) {
-        this(log, Level.WARNING, Duration.ofSeconds(1));
+        this(log, Runnable::run);
+    }
+
+    /** {@code writer} runs the calls of the logger, which may block. */
+    public RateLimitedLog(Logger log, Executor writer) {
+        this(log, Level.WARNING, Duration.ofSeconds(1), System::nanoTime, writer);
     }
 
     RateLimitedLog(Logger log, Level level, Duration interval) {
@@ -38,6 +45,12 @@ public final class RateLimitedLog {
     }
 
     RateLimitedLog(Logger log, Level level, Duration interval, LongSupplier clock) {
+        this(log, level, interval, clock, Runnable::run);
+    }
+
+    private RateLimitedLog(
+            Logger log, Level level, Duration interval, LongSupplier clock, Executor writer) {
+        this.writer = writer;
         this.clock = clock;
         this.log = log;
         this.level = level;
@@ -85,7 +98,7 @@ public final class RateLimitedLog {
                 suppressedBefore == 0
                         ? ""
                         : " (" + suppressedBefore + " earlier warnings were suppressed)";
-        log.log(level, sanitize(line) + tail);
+        writer.execute(() -> log.log(level, sanitize(line) + tail));
     }
 
     /**

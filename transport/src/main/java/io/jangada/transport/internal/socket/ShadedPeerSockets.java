@@ -1,7 +1,9 @@
 package io.jangada.transport.internal.socket;
 
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
 import io.grpc.ServerBuilder;
+import io.grpc.ServerCall;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -29,7 +31,6 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.jangada.transport.Address;
-import io.jangada.transport.PeerSockets;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
 
@@ -39,35 +40,55 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLException;
 
-/** The default sockets, on the Netty inside grpc-netty-shaded. */
-public final class ShadedPeerSockets implements PeerSockets {
+/**
+ * The default sockets, on the Netty inside grpc-netty-shaded. gRPC cannot move a connection to
+ * another event loop once its hello has told its type, so the Raft loop reads all inbound ones.
+ */
+public final class ShadedPeerSockets implements RaftLoopSockets {
     /**
      * NIO is the fallback. It wakes its selector twice for each external wake-up, which doubles the
      * iterations of an idle event loop.
      */
     private static final boolean EPOLL = NettyPlatform.isEpollAvailable();
 
-    private final EventLoopGroup loops = newEventLoops();
+    private final EventLoopGroup raftLoop = newEventLoops(1, RAFT_THREAD_NAME);
+    private final EventLoopGroup loops = newEventLoops(EVENT_LOOP_COUNT - 1, THREAD_NAME);
 
     @SuppressWarnings("deprecation") // Older versions of gRPC lack the replacement.
-    private static EventLoopGroup newEventLoops() {
-        ThreadFactory threads = new DefaultThreadFactory(THREAD_NAME, true);
+    private static EventLoopGroup newEventLoops(int count, String name) {
+        ThreadFactory threads = new DefaultThreadFactory(name, true);
         if (EPOLL) {
             // A conditional expression would link to a superclass that older versions lack.
-            return new EpollEventLoopGroup(EVENT_LOOP_COUNT, threads);
+            return new EpollEventLoopGroup(count, threads);
         }
-        return new NioEventLoopGroup(EVENT_LOOP_COUNT, threads);
+        return new NioEventLoopGroup(count, threads);
     }
 
     @Override
     public ScheduledExecutorService nextEventLoop() {
         return loops.next();
+    }
+
+    @Override
+    public ScheduledExecutorService raftLoop() {
+        return raftLoop.next();
+    }
+
+    /** gRPC computes them on the server's executor, which the calls then leave again. */
+    @Override
+    public void offloadTlsHandshakes(ServerBuilder<?> server) {
+        server.executor(loops).callExecutor(ShadedPeerSockets::directCallExecutor);
+    }
+
+    private static Executor directCallExecutor(ServerCall<?, ?> call, Metadata headers) {
+        return Runnable::run;
     }
 
     @Override
@@ -103,7 +124,7 @@ public final class ShadedPeerSockets implements PeerSockets {
         ShadedConnectionLimiter limiter =
                 new ShadedConnectionLimiter(settings.limits().connectionsMax());
         return builder.bossEventLoopGroup(loops)
-                .workerEventLoopGroup(loops)
+                .workerEventLoopGroup(raftLoop)
                 .channelFactory(() -> newServerChannel(unbound.next(), limiter))
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
                 .flowControlWindow(WINDOW_BYTES);
@@ -117,8 +138,7 @@ public final class ShadedPeerSockets implements PeerSockets {
         return EPOLL ? new DomainSocketAddress(path) : UnixDomainSocketAddress.of(path);
     }
 
-    private static ServerChannel newServerChannel(
-            Address address, ShadedConnectionLimiter limiter) {
+    private ServerChannel newServerChannel(Address address, ShadedConnectionLimiter limiter) {
         ServerChannel listener;
         if (address.socketPath() == null) {
             listener = EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
@@ -128,7 +148,8 @@ public final class ShadedPeerSockets implements PeerSockets {
                             ? new EpollServerDomainSocketChannel()
                             : NioUnixSockets.newServerChannel();
         }
-        ChannelPipeline unused = listener.pipeline().addLast(limiter);
+        ChannelPipeline unused =
+                listener.pipeline().addLast(limiter, new ShadedAcceptPacer(raftLoop));
         return listener;
     }
 
@@ -189,8 +210,13 @@ public final class ShadedPeerSockets implements PeerSockets {
 
     @Override
     public boolean shutdown(Duration timeout) {
-        return loops.shutdownGracefully(0, timeout.toNanos(), TimeUnit.NANOSECONDS)
-                .awaitUninterruptibly(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        long nanos = timeout.toNanos();
+        long deadline = System.nanoTime() + nanos;
+        var raftEnded = raftLoop.shutdownGracefully(0, nanos, TimeUnit.NANOSECONDS);
+        var othersEnded = loops.shutdownGracefully(0, nanos, TimeUnit.NANOSECONDS);
+        return raftEnded.awaitUninterruptibly(nanos, TimeUnit.NANOSECONDS)
+                && othersEnded.awaitUninterruptibly(
+                        deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 
     /** A class of its own, so that TCP works with a version of gRPC that lacks these channels. */

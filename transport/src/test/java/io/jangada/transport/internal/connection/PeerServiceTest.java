@@ -29,7 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.TreeSet;
 
 /**
@@ -42,6 +44,7 @@ class PeerServiceTest {
             new PeerDirectory(b.settings, TestTransport.WARNINGS, System::nanoTime);
     private final HelloExchange helloExchange = new HelloExchange(b.settings, peers, b, null);
     private final PeerCounters counters = new PeerCounters(System::nanoTime, _ -> {});
+    private final Queue<Runnable> handshakeTasks = new ArrayDeque<>();
     private final PeerService service = newService(helloExchange);
 
     private PeerService newService(HelloExchange hellos) {
@@ -54,7 +57,8 @@ class PeerServiceTest {
                 _ -> {},
                 _ -> counters,
                 TestTransport.WARNINGS,
-                (_, _, callback) -> callback.accept(null));
+                (_, _, callback) -> callback.accept(null),
+                handshakeTasks::add);
     }
 
     private ServerCall.Listener<FrameBatch> openStream(Call call) {
@@ -105,6 +109,47 @@ class PeerServiceTest {
 
         assertThat(open.sentMessages).isOne();
         assertThat(open.end).isNull();
+    }
+
+    @Test
+    void recordsAPartnerOnTheHandshakeLoopBeforeItsFirstEntryIsDelivered(@TempDir Path directory)
+            throws IOException {
+        BootGuard guard = TestTransport.boot(b.settings, directory.resolve("b"));
+        guard.onAcceptedBy(TestTransport.id(1));
+        ServerCall.Listener<FrameBatch> stream =
+                newService(new HelloExchange(b.settings, peers, b, guard))
+                        .startCall(new Call(), helloOfNewBoot(directory.resolve("a")));
+        FrameBatch entry =
+                new FrameBatch.Incoming(
+                        Bytes.owned(FrameReaderTest.batch(TestTransport.append(1, 1))));
+
+        stream.onMessage(entry);
+        assertThat(guard.partners()).isEmpty();
+        assertThat(b.inbox).isEmpty();
+
+        handshakeTasks.remove().run();
+        assertThat(guard.partners()).containsOnlyKeys(TestTransport.id(1));
+        stream.onMessage(entry);
+        assertThat(b.inbox).hasSize(2);
+        assertThat(handshakeTasks).isEmpty();
+    }
+
+    @Test
+    void limitsTheCallsThatWaitForTheHandshakeLoop() {
+        HandshakeOffloader offloader = new HandshakeOffloader(handshakeTasks::add, 1);
+        Call waiting = new Call();
+        Call excess = new Call();
+        offloader.interceptCall(waiting, new Metadata(), service);
+        offloader.interceptCall(excess, new Metadata(), service);
+        assertThat(waiting.end).isNull();
+        assertThat(excess.end).extracting(Status::getCode).isEqualTo(Status.Code.UNAVAILABLE);
+
+        handshakeTasks.remove().run();
+        assertThat(waiting.end)
+                .extracting(Status::getCode)
+                .isEqualTo(Status.Code.FAILED_PRECONDITION);
+        offloader.interceptCall(new Call(), new Metadata(), service);
+        assertThat(handshakeTasks).hasSize(1);
     }
 
     private Metadata helloOfNewBoot(Path directory) throws IOException {
