@@ -173,11 +173,14 @@ public final class Node<R> implements AutoCloseable {
                         member.context.proposals(),
                         member.context.reads(),
                         member.driver.requestQueues());
-        threads.start(
-                "raft", append.deferDuring(watchdog.watch(member.driver())), driver, config.tick());
+        threads.startNonBlocking("raft", append.deferDuring(watchdog.watch(member.driver())), driver, config.tick());
         this.watchdogThread = scheduler.newRunner("jangada-" + config.self(), member::fail);
-        watchdogThread.start("watchdog", watchdog, new WakeSignal(), RequestWatchdog.PERIOD_NANOS);
-    }
+        watchdogThread.start("watchdog", this::watchdogTurn, new WakeSignal(), RequestWatchdog.PERIOD_NANOS); }
+
+private boolean watchdogTurn() {
+if (!closing.get()) { // Closing the transport ends its event loops.
+threads.reportFailures(); }
+return watchdog.turn(); }
 
     /**
      * Starts a member on an in-memory network with the default settings: a heartbeat every 100 ms

@@ -2,7 +2,8 @@ package io.jangada.node;
 
 /**
  * An agent: a passive component of a member that works only when {@link #turn} is called. In
- * production each part has its own thread; the simulator runs the parts in an order of its choice.
+ * production a part has its own thread or shares an event loop; the simulator runs the parts in an
+ * order of its choice.
  */
 @FunctionalInterface
 public interface Part {

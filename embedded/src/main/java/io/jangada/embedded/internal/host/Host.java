@@ -9,6 +9,7 @@ import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.thread.HandOver;
+import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Members;
@@ -20,6 +21,7 @@ import io.jangada.transport.PeerSockets;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.socket.RaftLoopSockets;
 import io.jangada.transport.internal.socket.TransportHost;
 
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,9 @@ public final class Host<E extends Exception> implements Closeable {
     /** Owns the storage and the transport, once it exists. */
     private @Nullable Node<?> node;
 
+    /** The environment's, on the transport's Raft loop if that has one. */
+    private PartScheduler scheduler;
+
     private long electionTimeoutNanos;
 
     /**
@@ -71,6 +76,7 @@ public final class Host<E extends Exception> implements Closeable {
             @Nullable PeerTls tls) {
         this.directory = directory;
         this.environment = environment;
+        this.scheduler = environment.clock();
         this.token = token;
         this.tls = tls;
     }
@@ -160,9 +166,13 @@ public final class Host<E extends Exception> implements Closeable {
                         initialCluster,
                         tls,
                         limits);
+        PeerSockets opened = sockets.get();
+        if (opened instanceof RaftLoopSockets shared) {
+            scheduler = scheduler.withEventLoop(shared.raftLoop());
+        }
         TransportHost host =
                 new TransportHost(
-                        sockets, environment.clock(), environment.timer()::scheduleOn, token);
+                        () -> opened, environment.clock(), environment.timer()::scheduleOn, token);
         transport =
                 new GrpcTransport(settings, Objects.requireNonNull(incarnations), bootGuard, host);
         // Seeds report only committed configurations, so the entry that added a listed member is.
@@ -190,15 +200,7 @@ public final class Host<E extends Exception> implements Closeable {
         electionTimeoutNanos = config.core().electionTimeoutMin();
         try {
             Node<R> started =
-                    Node.start(
-                            config,
-                            storage(),
-                            machine,
-                            peers,
-                            environment.clock(),
-                            stop,
-                            names,
-                            versions);
+                    Node.start(config, storage(), machine, peers, scheduler, stop, names, versions);
             node = started;
             storage = null;
             return started;

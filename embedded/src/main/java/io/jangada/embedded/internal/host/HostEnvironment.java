@@ -55,7 +55,8 @@ public record HostEnvironment(PartScheduler clock, Timer timer, Supplier<PeerSoc
     }
 
     /**
-     * The system's clock, a thread for each part, and a timer whose thread ends while it is idle.
+     * The system's clock, a thread for each part that may block, and a timer whose thread ends
+     * while it is idle.
      */
     public static HostEnvironment system(Supplier<PeerSockets> sockets) {
         ScheduledThreadPoolExecutor timer =
@@ -69,7 +70,7 @@ public record HostEnvironment(PartScheduler clock, Timer timer, Supplier<PeerSoc
         timer.setRemoveOnCancelPolicy(true);
         timer.setKeepAliveTime(1, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);
-        return new HostEnvironment(System::nanoTime, new SystemTimer(timer), sockets);
+        return new HostEnvironment(new SystemScheduler(null), new SystemTimer(timer), sockets);
     }
 
     /** Runs {@code task} on the timer after the delay, unless {@code request} completes first. */

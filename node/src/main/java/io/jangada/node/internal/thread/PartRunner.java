@@ -14,7 +14,22 @@ public interface PartRunner {
      */
     void start(String partName, Part part, WakeSignal signal, long idleNanosMax);
 
-    /** Returns a source of the current stack of a started part, which any thread may use. */
+    /** Like {@link #start}, for a part that waits for nothing, and so may share an event loop. */
+    default void startNonBlocking(
+            String partName, Part part, WakeSignal signal, long idleNanosMax) {
+        start(partName, part, signal, idleNanosMax);
+    }
+
+    /**
+     * Reports the failed parts that have no thread of their own to do so. The watchdog calls it
+     * periodically.
+     */
+    default void reportFailures() {}
+
+    /**
+     * Returns a source of the current stack of a part given to {@link #start}. Any thread may use
+     * it.
+     */
     Supplier<List<StackTraceElement>> stackOf(String partName);
 
     /** Starts no more turns, and waits for those in progress, except one on {@code waiting}. */

@@ -3,6 +3,7 @@ package io.jangada.node.internal.thread;
 import io.jangada.node.Clock;
 import io.jangada.node.Node;
 
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
 
 /**
@@ -21,5 +22,13 @@ public interface PartScheduler extends Clock {
      */
     default PartRunner newRunner(String name, BiConsumer<String, Throwable> onFailure) {
         return new PartThreads(name, onFailure);
+    }
+
+    /**
+     * Returns a scheduler that runs non-blocking parts on {@code loop}, or this one if it keeps
+     * another time than the loop.
+     */
+    default PartScheduler withEventLoop(ScheduledExecutorService loop) {
+        return this;
     }
 }

@@ -63,14 +63,18 @@ public final class PartThreads implements PartRunner {
     private void report(Thread dead, Throwable cause) {
         do {
             try {
-                String why = cause instanceof OutOfMemoryError ? "out of memory" : cause.toString();
-                // The first use of "+" would link a call site, which needs far more memory.
-                onThreadFailure.accept(dead.getName().concat(" failed: ").concat(why), cause);
+                onThreadFailure.accept(describeFailure(dead.getName(), cause), cause);
                 return;
             } catch (OutOfMemoryError stillFull) {
                 LockSupport.parkNanos(REPORT_RETRY_NANOS);
             }
         } while (!stopped);
+    }
+
+    public static String describeFailure(String partName, Throwable cause) {
+        String why = cause instanceof OutOfMemoryError ? "out of memory" : cause.toString();
+        // The first use of "+" would link a call site, which needs far more memory.
+        return partName.concat(" failed: ").concat(why);
     }
 
     private void run(Part part, WakeSignal signal, long idleNanosMax) {
@@ -111,6 +115,10 @@ public final class PartThreads implements PartRunner {
                                 thread.isAlive() && !thread.equals(Thread.currentThread()))
                         .findFirst()
                         .orElse(Objects.requireNonNull(closer));
+        return describeStuck(stuck);
+    }
+
+    public static TimeoutException describeStuck(Thread stuck) {
         TimeoutException where =
                 new TimeoutException("the thread " + stuck.getName() + " is still running");
         where.setStackTrace(stuck.getStackTrace());

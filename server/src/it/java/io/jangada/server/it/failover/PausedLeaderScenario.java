@@ -81,8 +81,8 @@ public abstract class PausedLeaderScenario {
     }
 
     /**
-     * The Raft thread wakes after all network threads, so the member has not stepped down when the
-     * reads arrive.
+     * The Raft thread wakes after the clients' event loops, so the member has not stepped down when
+     * the reads arrive.
      */
     @Test
     void readsAreNotStaleWhenRaftThreadWakesLast() {
@@ -114,9 +114,9 @@ public abstract class PausedLeaderScenario {
                         "-p",
                         Long.toString(thread),
                         "-e",
-                        "trace=write",
+                        "trace=writev,sendto,sendmsg",
                         "-e",
-                        "inject=write:delay_exit=8000000:when=1");
+                        "inject=writev,sendto,sendmsg:delay_exit=8000000:when=1");
         awaitHeld(cluster.member(leader).pid(), thread);
         pause(leader);
         hold.detach();

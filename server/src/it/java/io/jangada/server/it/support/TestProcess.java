@@ -112,7 +112,7 @@ public final class TestProcess implements AutoCloseable {
     public long threadId(String threadName) {
         String threads = jcmd("Thread.print");
         Matcher line =
-                Pattern.compile("(?m)^\"jangada-\\w+-" + threadName + "\".* nid=([0-9]+) ")
+                Pattern.compile("(?m)^\"jangada-\\w+-" + threadName + "[-0-9]*\".* nid=([0-9]+) ")
                         .matcher(threads);
         assertThat(line.find()).as("%s", threads).isTrue();
         return Long.parseLong(line.group(1));
