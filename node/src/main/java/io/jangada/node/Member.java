@@ -16,6 +16,7 @@ import io.jangada.node.internal.driver.ReadinessRules;
 import io.jangada.node.internal.driver.StartupGate;
 import io.jangada.node.internal.progress.FollowerTracker;
 import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.queue.DriverLog;
 import io.jangada.node.internal.queue.MessageSender;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
@@ -265,7 +266,8 @@ public final class Member<R> {
                         reads,
                         applier,
                         snapshotWorker,
-                        stop);
+                        stop,
+                        new DriverLog());
         this.driver =
                 new Driver<>(
                         context,

@@ -141,6 +141,7 @@ public final class Node<R> implements AutoCloseable {
                         new Member.Wakes(driver, apply, snapshot, wakeDisk),
                         new Member.Instruments(Probes.NONE, events),
                         versions);
+        member.context.log().setWriter(log);
         PartScheduler scheduler = clock instanceof PartScheduler given ? given : clock::now;
         this.threads = scheduler.newRunner("jangada-" + config.self(), member::fail);
         disk.forEach((lane, signal) ->
@@ -173,14 +174,19 @@ public final class Node<R> implements AutoCloseable {
                         member.context.proposals(),
                         member.context.reads(),
                         member.driver.requestQueues());
-        threads.startNonBlocking("raft", append.deferDuring(watchdog.watch(member.driver())), driver, config.tick());
+        threads.startNonBlocking(
+                "raft", append.deferDuring(watchdog.watch(member.driver())), driver, config.tick());
         this.watchdogThread = scheduler.newRunner("jangada-" + config.self(), member::fail);
-        watchdogThread.start("watchdog", this::watchdogTurn, new WakeSignal(), RequestWatchdog.PERIOD_NANOS); }
+        watchdogThread.start(
+                "watchdog", this::watchdogTurn, new WakeSignal(), RequestWatchdog.PERIOD_NANOS);
+    }
 
-private boolean watchdogTurn() {
-if (!closing.get()) { // Closing the transport ends its event loops.
-threads.reportFailures(); }
-return watchdog.turn(); }
+    private boolean watchdogTurn() {
+        if (!closing.get()) { // Closing the transport ends its event loops.
+            threads.reportFailures();
+        }
+        return watchdog.turn();
+    }
 
     /**
      * Starts a member on an in-memory network with the default settings: a heartbeat every 100 ms

@@ -47,11 +47,13 @@ class ElectionTimeoutsTest {
     void leaderWithLongerTimeoutLogsWhyLeaseIsDisabled() throws IOException {
         Logger log = Logger.getLogger("io.jangada.node");
         List<String> lines = new CopyOnWriteArrayList<>();
+        List<String> threads = new CopyOnWriteArrayList<>();
         Handler warnings =
                 new StreamHandler() {
                     @Override
                     public synchronized void publish(LogRecord line) {
                         if (line.getMessage().startsWith("lease reads")) {
+                            threads.add(Thread.currentThread().getName());
                             lines.add(line.getMessage());
                         }
                     }
@@ -71,6 +73,7 @@ class ElectionTimeoutsTest {
         } finally {
             log.removeHandler(warnings);
         }
+        assertThat(threads).containsExactly("jangada-1-log");
         assertThat(lines)
                 .containsExactly(
                         "lease reads fall back to ReadIndex: member 2 has an election timeout of"

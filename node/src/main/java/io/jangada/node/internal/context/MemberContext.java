@@ -7,6 +7,7 @@ import io.jangada.node.Transport;
 import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.protocol.ProtocolSettings;
 import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.queue.DriverLog;
 import io.jangada.node.internal.queue.MessageSender;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
@@ -32,7 +33,8 @@ public record MemberContext<R>(
         PendingReads reads,
         Applier<R> applier,
         SnapshotWorker snapshotWorker,
-        Stop stop) {
+        Stop stop,
+        DriverLog log) {
     public long electionTimeoutNanos() {
         return config.core().electionTimeoutMin();
     }

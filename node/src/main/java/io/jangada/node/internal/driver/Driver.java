@@ -153,7 +153,8 @@ public final class Driver<R> implements Part, ProtocolRunner {
                                 this::step,
                                 journal,
                                 member.snapshotWorker(),
-                                member.applier()),
+                                member.applier(),
+                                member.log()),
                         commits,
                         start.snapshot(),
                         member::requestTurn,
@@ -463,7 +464,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                     member.inbox().receive(from, List.of(frame));
                 }
                 case ProtocolOutput.Notice(boolean warning, String text) ->
-                        LOG.log(warning ? Level.WARNING : Level.INFO, text);
+                        member.log().log(LOG, warning ? Level.WARNING : Level.INFO, text);
             }
         }
     }

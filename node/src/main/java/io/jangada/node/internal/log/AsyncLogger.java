@@ -4,6 +4,7 @@ import io.jangada.node.Part;
 
 import java.lang.System.Logger.Level;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -12,12 +13,10 @@ import java.util.function.Supplier;
  * Carries log lines from the Raft thread to a thread that may block on the logger. A full queue
  * drops the new line, and the number of dropped lines is logged once the logger has caught up.
  */
-public final class AsyncLogger implements Part {
+public final class AsyncLogger implements Part, Executor {
     static final int LINES_MAX = 1024;
 
-    private record Line(Level level, Supplier<String> text) {}
-
-    private final ArrayBlockingQueue<Line> lines = new ArrayBlockingQueue<>(LINES_MAX);
+    private final ArrayBlockingQueue<Runnable> lines = new ArrayBlockingQueue<>(LINES_MAX);
     private final AtomicLong dropped = new AtomicLong();
     private final BiConsumer<Level, String> logger;
     private final Runnable wake;
@@ -29,7 +28,13 @@ public final class AsyncLogger implements Part {
 
     /** Never blocks. The logging thread evaluates {@code text}, so it must capture only values. */
     void add(Level level, Supplier<String> text) {
-        if (!lines.offer(new Line(level, text))) {
+        execute(() -> logger.accept(level, text.get()));
+    }
+
+    /** Queues a call that logs one line. Never blocks. */
+    @Override
+    public void execute(Runnable line) {
+        if (!lines.offer(line)) {
             dropped.incrementAndGet();
         }
         wake.run();
@@ -37,7 +42,7 @@ public final class AsyncLogger implements Part {
 
     @Override
     public boolean turn() {
-        Line line = lines.poll();
+        Runnable line = lines.poll();
         if (line != null) {
             write(line);
             return true;
@@ -45,7 +50,7 @@ public final class AsyncLogger implements Part {
         long count = dropped.getAndSet(0);
         if (count > 0) {
             String text = "dropped " + count + " log lines because the logger was slow or failed";
-            write(new Line(Level.WARNING, () -> text));
+            write(() -> logger.accept(Level.WARNING, text));
         }
         return false;
     }
@@ -58,9 +63,9 @@ public final class AsyncLogger implements Part {
         }
     }
 
-    private void write(Line line) {
+    private void write(Runnable line) {
         try {
-            logger.accept(line.level(), line.text().get());
+            line.run();
         } catch (RuntimeException ignored) {
             // A broken logger must not stop the member.
             dropped.incrementAndGet();

@@ -95,21 +95,24 @@ public final class StateRepairer {
         }
         nextWarningNanos = now + WARNING_INTERVAL_NANOS;
         warnedOfHalt = halted;
-        LOG.log(
-                Level.ERROR,
-                found
-                        + (halted
-                                ? "; this member cannot apply the entries after index "
-                                        + applier.lastApplied()
-                                : "; this member keeps serving what is intact")
-                        + (peers.others().isEmpty()
-                                ? "; no other member can replace it, so restore a backup"
-                                        + (halted
-                                                ? ""
-                                                : ", or overwrite the unreadable data and compact"
-                                                        + " its history")
-                                : ", and asks the other members for an intact copy")
-                        + ". Check this member's disk");
+        peers.member()
+                .log()
+                .log(
+                        LOG,
+                        Level.ERROR,
+                        found
+                                + (halted
+                                        ? "; this member cannot apply the entries after index "
+                                                + applier.lastApplied()
+                                        : "; this member keeps serving what is intact")
+                                + (peers.others().isEmpty()
+                                        ? "; no other member can replace it, so restore a backup"
+                                                + (halted
+                                                        ? ""
+                                                        : ", or overwrite the unreadable data and"
+                                                                + " compact its history")
+                                        : ", and asks the other members for an intact copy")
+                                + ". Check this member's disk");
     }
 
     /** Whether the state machine has reported damage. Any thread. */

@@ -66,7 +66,8 @@ final class CheckpointStrategy implements SnapshotStrategy {
         Snapshot rebase = LogRebase.plan(machine.stored(), context.raft(), forced);
         if (rebase != null) {
             phase = new Rebasing(rebase);
-            LOG.log(
+            context.log().log(
+                    LOG,
                     Level.WARNING,
                     "the state machine has entries up to index %d that the log lacks; the member keeps them, continues after index %d, and ends all client sessions"
                             .formatted(machine.stored().index(), rebase.lastIncludedIndex()));

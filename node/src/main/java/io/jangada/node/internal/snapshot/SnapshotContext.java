@@ -3,6 +3,7 @@ package io.jangada.node.internal.snapshot;
 import io.jangada.node.Config;
 import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.protocol.ProtocolInput;
+import io.jangada.node.internal.queue.DriverLog;
 import io.jangada.node.storage.Journal;
 import io.jangada.raft.Input;
 import io.jangada.raft.Raft;
@@ -22,7 +23,8 @@ public record SnapshotContext(
         Consumer<ProtocolInput> protocol,
         Journal journal,
         SnapshotWorker worker,
-        Applier<?> applier) {
+        Applier<?> applier,
+        DriverLog log) {
     void step(Input input) {
         protocol.accept(new ProtocolInput.Core(input));
     }

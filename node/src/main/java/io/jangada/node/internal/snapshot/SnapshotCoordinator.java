@@ -124,7 +124,7 @@ public final class SnapshotCoordinator {
             case CAPTURE_EXPORT, READ_EXPORT -> strategy.onExportFailed(failed, now);
             case BACKUP, CLOSE -> {}
         }
-        LOG.log(Level.WARNING, () -> describe(failed), failed.cause());
+        context.log().log(LOG, Level.WARNING, describe(failed), failed.cause());
     }
 
     private String describe(DriverInbox.SnapshotFailed failed) {

@@ -107,7 +107,8 @@ public final class SnapshotInstaller {
     public void onImported(Snapshot snapshot) {
         imported = snapshot;
         commitDispatcher.pause();
-        LOG.log(Level.INFO, "imported the snapshot at index " + snapshot.lastIncludedIndex());
+        context.log().log(
+                LOG, Level.INFO, "imported the snapshot at index " + snapshot.lastIncludedIndex());
     }
 
     /**

@@ -5,6 +5,7 @@ import io.jangada.node.Reason;
 import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.queue.DriverLog;
 import io.jangada.raft.Codec;
 import io.jangada.raft.Members;
 import io.jangada.raft.Raft;
@@ -39,6 +40,7 @@ public final class SnapshotSaver {
     private record DeferredSnapshot(long index, Image image, long term, boolean checkpoint) {}
 
     private final Raft raft;
+    private final DriverLog log;
     private final SnapshotWorker worker;
     private final Applier<?> applier;
     private final LogRetention retention;
@@ -60,6 +62,7 @@ public final class SnapshotSaver {
 
     SnapshotSaver(SnapshotContext context, LogRetention retention, Runnable requestTurn, long now) {
         this.raft = context.raft();
+        this.log = context.log();
         this.worker = context.worker();
         this.applier = context.applier();
         this.retention = retention;
@@ -99,7 +102,8 @@ public final class SnapshotSaver {
      * state, so a new snapshot is written as soon as possible.
      */
     public void onCorrupt(String where) {
-        LOG.log(
+        log.log(
+                LOG,
                 Level.WARNING,
                 where
                         + "; this snapshot is no longer served to peers, and a new snapshot will"

@@ -4,6 +4,7 @@ import io.jangada.node.Image;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.internal.apply.Checkpointer;
 import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.queue.DriverLog;
 import io.jangada.node.storage.Journal;
 import io.jangada.raft.Message;
 import io.jangada.raft.PeerStatus;
@@ -58,6 +59,7 @@ final class SnapshotTransfers {
 
     private final SnapshotPolicy policy;
     private final Raft raft;
+    private final DriverLog log;
     private final Journal journal;
     private final Checkpointer checkpointer;
     private final SnapshotExporter exporter;
@@ -80,6 +82,7 @@ final class SnapshotTransfers {
     SnapshotTransfers(SnapshotContext context, Checkpointer checkpointer, long now) {
         this.policy = context.config().snapshots();
         this.raft = context.raft();
+        this.log = context.log();
         this.journal = context.journal();
         this.checkpointer = checkpointer;
         this.exporter = Objects.requireNonNull(context.worker().exporter());
@@ -144,7 +147,8 @@ final class SnapshotTransfers {
         long index = event.index();
         if (image == null) {
             captureNotBeforeNanos = now + GONE_NANOS;
-            LOG.log(
+            log.log(
+                    LOG,
                     Level.WARNING,
                     "a follower needs a snapshot and cannot catch up, because the state machine"
                             + " returned null instead of one");
