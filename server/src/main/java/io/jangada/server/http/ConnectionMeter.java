@@ -46,6 +46,11 @@ final class ConnectionMeter extends ChannelDuplexHandler {
             return 0;
         }
 
+        /** Returns the heap of unsent writes that share a buffer, which Netty counts as one. */
+        default long batchedWriteBytes() {
+            return 0;
+        }
+
         /** Returns whether writes can outlast their calls, or have none. */
         default boolean hasOwnOutput() {
             return false;
@@ -155,6 +160,7 @@ final class ConnectionMeter extends ChannelDuplexHandler {
         setUnsentBytes(
                 DIRECT_WEIGHT * Math.max(0, pending - ofCalls)
                         + (long) WRITE_BYTES * output.size()
+                        + protocol.batchedWriteBytes()
                         + connection.refusedBytes(),
                 pending);
         if (!awaitsSocket) {

@@ -8,7 +8,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionEncoder;
-import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
 import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
 import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2CodecUtil;
@@ -47,6 +46,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
 
     final ReadGate readGate;
 
+    private final FrameBatcher batcher;
     private final ClientConnection client;
     private final Http2Connection.PropertyKey exchangeKey;
     private final ConnectionSteering steering;
@@ -60,9 +60,11 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
             Http2ConnectionDecoder decoder,
             Http2ConnectionEncoder encoder,
             Http2Settings settings,
+            FrameBatcher batcher,
             ClientConnection client,
             ConnectionSteering steering) {
         super(decoder, encoder, settings);
+        this.batcher = batcher;
         this.steering = steering;
         this.client = client;
         this.readGate = new ReadGate(client.meter);
@@ -79,9 +81,10 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
         Http2Handler http2 = create(client, settings);
         long idleMillis = settings.keepaliveInterval().toMillis();
         return idleMillis == 0
-                ? List.of(http2.readGate, http2)
+                ? List.of(http2.batcher, http2.readGate, http2)
                 : List.of(
                         new IdleStateHandler(idleMillis, 0, 0, TimeUnit.MILLISECONDS),
+                        http2.batcher,
                         http2.readGate,
                         http2);
     }
@@ -101,8 +104,9 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
                                 DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO,
                                 /* autoRefillConnectionWindow= */ true));
         streams.remote().maxActiveStreams(Math.clamp(settings.streamsMax(), 0, Integer.MAX_VALUE));
+        FrameBatcher batcher = new FrameBatcher();
         Http2ConnectionEncoder encoder =
-                new DefaultHttp2ConnectionEncoder(streams, new DefaultHttp2FrameWriter());
+                new DefaultHttp2ConnectionEncoder(streams, batcher.writer());
         return new Http2Handler(
                 new DefaultHttp2ConnectionDecoder(
                         streams, encoder, ConnectionLimits.newHttp2Reader()),
@@ -111,6 +115,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
                         .initialWindowSize(STREAM_WINDOW_BYTES)
                         .maxConcurrentStreams(settings.streamsMax())
                         .maxHeaderListSize(ConnectionLimits.HEADER_BYTES_MAX),
+                batcher,
                 client,
                 settings.steering());
     }
@@ -123,6 +128,11 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     @Override
     public long partialBytes() {
         return (long) ConnectionMeter.DIRECT_WEIGHT * frames.headerBlockBytes();
+    }
+
+    @Override
+    public long batchedWriteBytes() {
+        return batcher.unsentHeapBytes();
     }
 
     @Override
