@@ -50,6 +50,9 @@ public record AuthenticationInterceptor(
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final String BEARER = "Bearer ";
 
+    /** The key under which a TLS session keeps its client's name, which is costly to parse. */
+    private static final String COMMON_NAME = "io.jangada.commonName";
+
     /**
      * The methods that are served even with an invalid token, as in etcd. A watch stream rejects
      * each create request instead.
@@ -193,10 +196,16 @@ public record AuthenticationInterceptor(
      * Returns the common name in the client's certificate, or an empty string if it presented none.
      */
     private static String commonName(@Nullable SSLSession session) {
+        if (session == null) {
+            return "";
+        }
+        if (session.getValue(COMMON_NAME) instanceof String known) {
+            return known;
+        }
         try {
-            return session == null
-                    ? ""
-                    : Names.common((X509Certificate) session.getPeerCertificates()[0]);
+            String name = Names.common((X509Certificate) session.getPeerCertificates()[0]);
+            session.putValue(COMMON_NAME, name);
+            return name;
         } catch (SSLPeerUnverifiedException unknown) {
             return "";
         }
