@@ -12,13 +12,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Splits the body of a call into gRPC messages, each of which follows a compression flag and a
- * length. It allocates for the bytes that have arrived, never for the length that a client claims.
+ * length. It allocates in proportion to the bytes that have arrived, whatever length a client
+ * claims.
  */
 final class MessageDeframer {
     static final int PREFIX_BYTES = 1 + Integer.BYTES;
 
     /** Small enough to be an ordinary young object. */
-    private static final int CHUNK_BYTES_MAX = 64 << 10;
+    private static final int CHUNK_BYTES_MAX = 128 << 10;
+
+    /**
+     * A chunk is up to this many times what has arrived. Most messages of several frames then take
+     * one array, which protobuf parses without a copy.
+     */
+    private static final long GROWTH = 16;
 
     private static final byte[] NO_CHUNK = {};
 
@@ -83,11 +90,15 @@ final class MessageDeframer {
         return (int) length;
     }
 
-    /** Chunks double in size, so that a message that arrives byte by byte has few of them. */
+    /** Chunks grow, so that a message that arrives byte by byte has few of them. */
     private void readChunk(ByteBuf data, int length) {
         if (chunk.length == 0) {
             int received = fullChunks.size();
-            int size = Math.min(Math.max(data.readableBytes(), received), CHUNK_BYTES_MAX);
+            int size =
+                    (int)
+                            Math.min(
+                                    GROWTH * Math.max(data.readableBytes(), received),
+                                    CHUNK_BYTES_MAX);
             chunk = new byte[Math.min(size, length - received)];
         }
         int bytes = Math.min(data.readableBytes(), chunk.length - chunkBytes);

@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import io.grpc.Decompressor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.kv.Rules;
 import io.jangada.server.admission.RequestCost;
@@ -82,6 +83,8 @@ record RequestParser(
         if (isTxn) {
             in.setRecursionLimit(TXN_RECURSION_LIMIT);
         }
+        // A view keeps the whole message, so only for requests of which the service keeps no field.
+        in.enableAliasing(isTxn || prototype instanceof PutRequest);
         try {
             Message request = prototype.getParserForType().parseFrom(in);
             in.checkLastTagWas(0);

@@ -61,4 +61,16 @@ final class MessageDeframerTest {
                 .extracting(MessageDeframer.Message::compressed)
                 .isEqualTo(true);
     }
+
+    @Test
+    void messageOfSeveralFramesTakesOneArray() {
+        int frameBytes = 16 << 10;
+        MessageDeframer.Message message =
+                deframer.read(Unpooled.buffer().writeByte(0).writeInt(5 * frameBytes));
+        while (message == null) {
+            message = deframer.read(Unpooled.wrappedBuffer(new byte[frameBytes]));
+        }
+
+        assertThat(message.bytes().asReadOnlyByteBufferList()).hasSize(1);
+    }
 }
