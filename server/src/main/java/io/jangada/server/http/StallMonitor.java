@@ -4,9 +4,10 @@ import io.jangada.server.memory.ClientMemory;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
 
-import java.util.LinkedHashSet;
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -17,8 +18,12 @@ import java.util.concurrent.TimeUnit;
  */
 final class StallMonitor {
     private final ScheduledExecutorService eventLoop;
-    private final Set<Transfer> running = new LinkedHashSet<>();
+
     private final ClientMemory memory;
+
+    /** The end of the running transfers' list. A set would hash two new objects for each call. */
+    private @Nullable Transfer newest;
+
     private boolean scheduled;
     private long uploadStepBytes;
     private long uploadStepSeconds;
@@ -39,16 +44,29 @@ final class StallMonitor {
     }
 
     void add(Transfer transfer) {
-        running.add(transfer);
+        transfer.older = newest;
+        if (newest != null) {
+            newest.newer = transfer;
+        }
+        newest = transfer;
         schedule();
     }
 
     void remove(Transfer transfer) {
-        running.remove(transfer);
+        if (transfer.older != null) {
+            transfer.older.newer = transfer.newer;
+        }
+        if (transfer.newer != null) {
+            transfer.newer.older = transfer.older;
+        } else {
+            newest = transfer.older;
+        }
+        transfer.older = null;
+        transfer.newer = null;
     }
 
     private void schedule() {
-        if (!scheduled && !running.isEmpty()) {
+        if (!scheduled && newest != null) {
             scheduled = true;
             Future<?> _ = eventLoop.schedule(this::check, 1, TimeUnit.SECONDS);
         }
@@ -63,6 +81,10 @@ final class StallMonitor {
             uploadStepSeconds = 0;
         }
         uploadStepSeconds++;
-        List.copyOf(running).forEach(Transfer::onSecondPassed);
+        List<Transfer> running = new ArrayList<>();
+        for (Transfer each = newest; each != null; each = each.older) {
+            running.add(each);
+        }
+        running.reversed().forEach(Transfer::onSecondPassed);
     }
 }

@@ -2,6 +2,8 @@ package io.jangada.server.http;
 
 import io.jangada.server.memory.CallMemory;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The progress of a request or a response, while it is the client's turn to move it. A transfer
  * that stalls loses its call. Owned by the connection's event loop.
@@ -29,6 +31,10 @@ public final class Transfer {
     private int idleSeconds;
     private int stepSeconds;
     private long stepBytes;
+
+    // Its neighbours in the list of the monitor, while it runs.
+    @Nullable Transfer older;
+    @Nullable Transfer newer;
 
     Transfer(StallMonitor monitor, CallMemory memory, Runnable onStalled) {
         this.monitor = monitor;
