@@ -273,8 +273,8 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     private static Permission permission(Span span, String type) {
         return Permission.newBuilder()
                 .setPermType(Permission.Type.valueOf(type))
-                .setKey(ResponseMapper.bytes(span.key().buffer()))
-                .setRangeEnd(ResponseMapper.bytes(span.end().buffer()))
+                .setKey(ResponseMapper.bytes(span.key()))
+                .setRangeEnd(ResponseMapper.bytes(span.end()))
                 .build();
     }
 

@@ -159,7 +159,7 @@ public record KeysService(RequestExecutor executor) implements KeysGrpc.AsyncSer
     }
 
     private static ByteString bytes(@Nullable Key key) {
-        return key == null ? ByteString.EMPTY : ResponseMapper.bytes(key.buffer());
+        return key == null ? ByteString.EMPTY : ResponseMapper.bytes(key);
     }
 
     private static void requireNotNegative(String field, long value) {

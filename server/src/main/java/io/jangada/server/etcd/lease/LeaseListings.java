@@ -39,7 +39,7 @@ record LeaseListings(ResponseReservation reservation) {
         List<Key> keys = store.leasedKeys(id, Key.EMPTY, LeasedKeys.PAGE_BYTES);
         if (keys.isEmpty() || store.nextLeasedKey(id, keys.getLast().successor()) == null) {
             LeaseTimeToLiveResponse.Builder response = head.toBuilder();
-            keys.forEach(key -> response.addKeys(ResponseMapper.bytes(key.buffer())));
+            keys.forEach(key -> response.addKeys(ResponseMapper.bytes(key)));
             sendWhole(response.build(), keys.size(), out);
             return;
         }

@@ -115,7 +115,7 @@ final class LeasedKeys implements MessageLayout.Elements, AutoCloseable {
 
     @Override
     public Message load(int at) {
-        return BytesValue.of(ResponseMapper.bytes(moveTo(at).buffer()));
+        return BytesValue.of(ResponseMapper.bytes(moveTo(at)));
     }
 
     @Override

@@ -238,10 +238,7 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
             release(createRevision);
             onAcquired.accept(
                     new Acquired(
-                            ResponseMapper.bytes(key.buffer()),
-                            lease,
-                            createRevision,
-                            others.revision()));
+                            ResponseMapper.bytes(key), lease, createRevision, others.revision()));
         } else {
             Span next = Span.of(others.kvs().getFirst().key());
             predecessorWatcher =

@@ -12,13 +12,13 @@ import io.jangada.api.etcdserverpb.ResponseOp;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.api.mvccpb.Event;
 import io.jangada.api.mvccpb.KeyValue;
+import io.jangada.kv.Key;
 import io.jangada.kv.Result;
-
-import java.nio.ByteBuffer;
+import io.jangada.kv.internal.record.ApiAccess;
 
 /**
  * Converts the store's results to protobuf responses. Keys and values are immutable, so they are
- * wrapped instead of copied.
+ * wrapped instead of copied. Protobuf can wrap only their arrays: it copies a read-only buffer.
  */
 public final class ResponseMapper {
     private ResponseMapper() {}
@@ -115,16 +115,16 @@ public final class ResponseMapper {
 
     public static KeyValue keyValue(io.jangada.kv.KeyValue kv) {
         return KeyValue.newBuilder()
-                .setKey(bytes(kv.key().buffer()))
+                .setKey(bytes(kv.key()))
                 .setCreateRevision(kv.createRevision())
                 .setModRevision(kv.modRevision())
                 .setVersion(kv.version())
-                .setValue(bytes(kv.value().buffer()))
+                .setValue(UnsafeByteOperations.unsafeWrap(ApiAccess.get().bytes(kv.value())))
                 .setLease(kv.lease())
                 .build();
     }
 
-    public static ByteString bytes(ByteBuffer buffer) {
-        return UnsafeByteOperations.unsafeWrap(buffer);
+    public static ByteString bytes(Key key) {
+        return UnsafeByteOperations.unsafeWrap(ApiAccess.get().bytes(key));
     }
 }

@@ -1,5 +1,7 @@
 package io.jangada.server.etcd.watch;
 
+import com.google.protobuf.ByteString;
+
 import io.grpc.ServerCall;
 import io.jangada.server.streaming.MessageBatch;
 import io.netty.buffer.ByteBuf;
@@ -11,16 +13,17 @@ import io.netty.buffer.ByteBufAllocator;
  * @param messages 1 for the last slice, and otherwise 0
  * @param bytes the size of the message for the last slice, and otherwise 0
  */
-@SuppressWarnings("ArrayRecordComponent") // Never modified or compared.
-record MessageSlice(byte[] data, int messages, int bytes) implements MessageBatch {
+record MessageSlice(ByteString data, int messages, int bytes) implements MessageBatch {
     @Override
     public int encodedBytes() {
-        return data.length;
+        return data.size();
     }
 
     @Override
     public ByteBuf encode(ByteBufAllocator allocator) {
-        return allocator.directBuffer(data.length).writeBytes(data);
+        ByteBuf copy = allocator.directBuffer(data.size());
+        data.copyTo(copy.nioBuffer(0, data.size()));
+        return copy.writerIndex(data.size());
     }
 
     @Override

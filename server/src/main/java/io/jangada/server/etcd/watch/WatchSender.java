@@ -213,10 +213,10 @@ final class WatchSender {
         afterSlices = then;
     }
 
-    /** A slice is a copy, so that the transport does not keep the whole response. */
+    /** The transport copies a slice at once, so it does not keep the whole response. */
     private void sendSlice() {
         int size = Math.min(unsliced.size(), reserveWrite(unsliced.size()));
-        byte[] data = unsliced.substring(0, size).toByteArray();
+        ByteString data = unsliced.substring(0, size);
         unsliced = unsliced.substring(size);
         int completed = unsliced.isEmpty() ? slicedMessageBytes : 0;
         if (unsliced.isEmpty()) {
