@@ -35,7 +35,7 @@ final class ServerThreadsTest {
                         "cli.DemoCommand",
                         "datadir.StoreInspection",
                         "Training",
-                        "TrainingWorkload");
+                        "TrainingClients");
         ArchitectureRules.noThreadsExcept(
                         Set.copyOf(starters.stream().map("io.jangada.server."::concat).toList()))
                 .check(ProjectModule.SERVER.classes());

@@ -1,8 +1,5 @@
 package io.jangada.server;
 
-import io.grpc.ManagedChannel;
-import io.jangada.api.etcdserverpb.ClusterGrpc;
-import io.jangada.api.etcdserverpb.MemberAddRequest;
 import io.jangada.server.cli.ServerCommand;
 import io.jangada.server.cli.ServerOutput;
 import io.jangada.server.config.Flags;
@@ -11,14 +8,21 @@ import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.member.MemberServer;
 import io.jangada.server.member.ProcessTerminator;
 import io.jangada.server.memory.MemoryBudget;
+import io.jangada.tls.Authority;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,16 +30,27 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The training run for the JVM's ahead-of-time (AOT) cache. It runs three members with clients and
- * a fourth member that joins and restarts, all in one process, so that the JVM records the classes
- * and hot methods of a server. The build runs it once, as {@code Training DIRECTORY SECONDS}.
+ * The training run for the JVM's ahead-of-time (AOT) cache. It runs three members under the load of
+ * {@link TrainingClients}, and a fourth member that joins and restarts, so that the JVM records the
+ * classes and hot methods of a server. The build runs it once, as {@code Training DIRECTORY
+ * SECONDS}.
  */
 public final class Training {
+    static final String HOST = "127.0.0.1";
+
+    // The TLS files in the directory, which members and clients share.
+    static final String CA = "ca.crt";
+    static final String CERTIFICATE = "training.crt";
+    static final String KEY = "training.key";
+
     private static final int MEMBERS = 3;
 
-    /** The shortest run has this many puts, so that the logs are compacted before the join. */
+    /** The shortest run has this many writes, so that the logs are compacted before the join. */
     private static final int SNAPSHOT_ENTRIES =
-            MEMBERS * TrainingWorkload.CLIENTS * TrainingWorkload.PUTS_MIN;
+            MEMBERS * 2 * TrainingClients.CLIENTS * TrainingClients.STEPS_MIN;
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
 
     /** A run that takes longer is stuck. On a busy machine, a good one can take minutes. */
     private static final long TIMEOUT_SECONDS = 300;
@@ -51,6 +66,7 @@ public final class Training {
     /** Exits with 0 if the whole run succeeded. */
     public static void main(String[] arguments) throws Exception {
         Main.configureLibraries();
+        Thread.currentThread().setUncaughtExceptionHandler(Training::abort);
         CompletableFuture<Void> timeout =
                 CompletableFuture.runAsync(
                         () -> Runtime.getRuntime().halt(Main.EXIT_FAILURE),
@@ -62,6 +78,14 @@ public final class Training {
         System.exit(0);
     }
 
+    /** Ends the process, whose other threads would keep running, without writing a cache. */
+    @SuppressWarnings("SystemOut")
+    static void abort(Thread thread, Throwable fault) {
+        System.err.println("the training failed on the thread " + thread.getName());
+        fault.printStackTrace(System.err);
+        Runtime.getRuntime().halt(Main.EXIT_FAILURE);
+    }
+
     /** Runs the clients for {@code nanos}, and leaves the members' data in {@code directory}. */
     static void run(Path directory, long nanos)
             throws StartupException, IOException, InterruptedException {
@@ -69,24 +93,70 @@ public final class Training {
     }
 
     private void run(long nanos) throws StartupException, IOException, InterruptedException {
+        createCertificates();
         for (int i = 0; i < MEMBERS; i++) {
-            cluster.add("m" + i + "=" + freeUrl());
+            // Every member then has peer connections with and without TLS.
+            cluster.add("m" + i + "=" + freeUrl(i == 0 ? "http" : "https"));
         }
         for (int i = 0; i < MEMBERS; i++) {
             members.add(start(i, "new"));
         }
         members.forEach(MemberServer::awaitReady);
-        long endNanos = System.nanoTime() + nanos;
-        List<TrainingWorkload> workloads = new ArrayList<>();
-        for (MemberServer member : members) {
-            workloads.add(new TrainingWorkload(member.addresses().getFirst(), endNanos));
+        // Otherwise one of the run's connections could take the learner's port.
+        try (ServerSocket reserved = reservePort()) {
+            String learnerUrl = url("https", reserved.getLocalPort());
+            runClients(nanos, learnerUrl);
+            cluster.add("m" + MEMBERS + "=" + learnerUrl);
         }
-        for (TrainingWorkload workload : workloads) {
-            workload.await();
-        }
-        addLearner();
-        restartLast();
+        startLearner(); // It has to download a snapshot.
+        members.removeLast().close();
+        startLearner(); // A start that opens an engine loads other classes than one that creates
+        // it.
         members.forEach(MemberServer::close);
+    }
+
+    private void createCertificates() throws IOException {
+        Files.createDirectories(directory);
+        Instant now = Instant.now();
+        Instant expiry = now.plus(Duration.ofDays(365));
+        Authority authority = Authority.create("Training", expiry);
+        authority.own().write(directory.resolve(CA), directory.resolve("ca.key"));
+        authority
+                .issue(new Authority.Subject("training", List.of(HOST), true), now, expiry)
+                .write(directory.resolve(CERTIFICATE), directory.resolve(KEY));
+    }
+
+    private void runClients(long nanos, String learnerUrl)
+            throws IOException, InterruptedException {
+        List<InetSocketAddress> ports = new ArrayList<>();
+        members.forEach(member -> ports.addAll(member.addresses()));
+        Process clients = TrainingClients.start(directory, nanos, learnerUrl, ports);
+        try {
+            do {
+                boolean _ = probe(ports.getFirst().getPort(), "/health");
+                boolean _ = probe(ports.getFirst().getPort(), "/metrics");
+            } while (!clients.waitFor(PROBE_INTERVAL));
+        } finally {
+            clients.destroyForcibly();
+        }
+        if (clients.exitValue() != 0) {
+            throw new IOException(
+                    "the training's clients exited with status " + clients.exitValue());
+        }
+    }
+
+    /** Sends a request as a monitoring system does, and returns whether it has succeeded. */
+    private static boolean probe(int port, String path) {
+        String request =
+                "GET " + path + " HTTP/1.1\r\nHost: " + HOST + "\r\nConnection: close\r\n\r\n";
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(new InetSocketAddress(InetAddress.ofLiteral(HOST), port));
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                    .startsWith("HTTP/1.1 200");
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     /**
@@ -96,27 +166,25 @@ public final class Training {
     private static void runServerCommand(Path directory)
             throws StartupException, IOException, InterruptedException {
         int port = freePort();
-        String peer = freeUrl();
+        String peer = freeUrl("http");
         List<String> flags =
                 List.of(
                         "--data-dir=" + directory,
-                        "--listen-client-urls=http://127.0.0.1:" + port,
-                        "--advertise-client-urls=http://127.0.0.1:" + port,
+                        "--listen-client-urls=" + url("http", port),
+                        "--advertise-client-urls=" + url("http", port),
                         "--listen-peer-urls=" + peer,
                         "--initial-advertise-peer-urls=" + peer,
                         "--initial-cluster=default=" + peer);
-        TrainingWorkload workload =
-                new TrainingWorkload(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                        System.nanoTime());
-        // The member stops at the end of its input, which is when the clients have finished.
+        // The member stops at the end of its input, which is when it is healthy.
         System.setProperty(ServerCommand.STOP_AT_END_OF_INPUT, "true");
         System.setIn(
                 new InputStream() {
                     @Override
                     public int read() throws IOException {
                         try {
-                            workload.await();
+                            while (!probe(port, "/health")) {
+                                Thread.sleep(POLL_INTERVAL);
+                            }
                             return -1;
                         } catch (InterruptedException interrupted) {
                             throw new InterruptedIOException();
@@ -131,12 +199,20 @@ public final class Training {
         int _ = ServerCommand.serve(flags, new ServerOutput(flags), _ -> {});
     }
 
-    private static String freeUrl() throws IOException {
-        return "http://127.0.0.1:" + freePort();
+    private static String url(String scheme, int port) {
+        return scheme + "://" + HOST + ":" + port;
+    }
+
+    private static String freeUrl(String scheme) throws IOException {
+        return url(scheme, freePort());
+    }
+
+    private static ServerSocket reservePort() throws IOException {
+        return new ServerSocket(0, 1, InetAddress.ofLiteral(HOST));
     }
 
     private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket socket = reservePort()) {
             return socket.getLocalPort();
         }
     }
@@ -147,41 +223,35 @@ public final class Training {
                 List.of(
                         "--name=m" + i,
                         "--data-dir=" + directory.resolve("m" + i),
-                        "--listen-client-urls=http://127.0.0.1:0",
-                        "--advertise-client-urls=http://127.0.0.1:9",
+                        "--listen-client-urls=" + url("http", 0) + "," + url("https", 0),
+                        "--advertise-client-urls=" + url("https", 9),
+                        "--client-cert-auth",
+                        "--trusted-ca-file=" + directory.resolve(CA),
+                        "--cert-file=" + directory.resolve(CERTIFICATE),
+                        "--key-file=" + directory.resolve(KEY),
+                        "--peer-trusted-ca-file=" + directory.resolve(CA),
+                        "--peer-cert-file=" + directory.resolve(CERTIFICATE),
+                        "--peer-key-file=" + directory.resolve(KEY),
                         "--listen-peer-urls=" + peer,
                         "--initial-advertise-peer-urls=" + peer,
                         "--initial-cluster=" + String.join(",", cluster),
                         "--initial-cluster-state=" + state,
                         "--strict-reconfig-check=false",
                         "--snapshot-count=" + SNAPSHOT_ENTRIES,
-                        "--snapshot-catchup-entries=0");
+                        "--snapshot-catchup-entries=" + SNAPSHOT_ENTRIES / 2);
+        // The default budget's caches are smaller than the data, so that some reads miss them.
+        MemoryBudget budget =
+                MemoryBudget.ofHeap(
+                        Math.min(
+                                MemoryBudget.heapShare(MemoryBudget.DEFAULT_BYTES),
+                                Runtime.getRuntime().maxMemory()));
         return MemberServer.start(
                 ConfigLoader.load(Flags.read(flags, Map.of())),
-                new ProcessTerminator(MemoryBudget.ofJvm()));
+                budget,
+                new ProcessTerminator(budget));
     }
 
-    /** A start that opens an engine loads other classes than one that creates it. */
-    private void restartLast() throws StartupException {
-        members.removeLast().close();
-        members.add(start(MEMBERS, "existing"));
-        boolean _ = members.getLast().awaitReady();
-    }
-
-    /** Adds a learner, which has to download a snapshot. */
-    private void addLearner() throws StartupException, IOException {
-        String url = freeUrl();
-        ManagedChannel channel =
-                TrainingWorkload.connect(members.getFirst().addresses().getFirst());
-        var _ =
-                ClusterGrpc.newBlockingStub(channel)
-                        .memberAdd(
-                                MemberAddRequest.newBuilder()
-                                        .addPeerURLs(url)
-                                        .setIsLearner(true)
-                                        .build());
-        channel.shutdownNow();
-        cluster.add("m" + MEMBERS + "=" + url);
+    private void startLearner() throws StartupException {
         members.add(start(MEMBERS, "existing"));
         boolean _ = members.getLast().awaitReady();
     }

@@ -3,123 +3,277 @@ package io.jangada.server;
 import com.google.protobuf.ByteString;
 
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
+import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
-import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.MetadataUtils;
+import io.jangada.api.etcdserverpb.CompactionRequest;
 import io.jangada.api.etcdserverpb.Compare;
 import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.KVGrpc.KVBlockingStub;
+import io.jangada.api.etcdserverpb.LeaseGrantRequest;
+import io.jangada.api.etcdserverpb.LeaseGrpc;
+import io.jangada.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
-import io.jangada.api.etcdserverpb.WatchResponse;
 
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 
 /**
- * The clients of one member in the {@link Training} run. They send the most common requests, many
- * at a time, so that the JVM also records the code that handles batches.
+ * The requests to one member in the {@link Training} run: those of a Kubernetes API server over
+ * mutual TLS, and small puts and gets in plaintext. The JVM profiles only a method's first calls,
+ * so all kinds of request are mixed from the start.
  */
 final class TrainingWorkload {
-    /** Each client sends at least this many puts. */
-    static final int PUTS_MIN = 20;
+    private static final int SMALL_KEYS = 2000;
+    private static final int SMALL_VALUE_BYTES = 256;
+    private static final int SMALL_PAGE_KEYS = 10;
+    private static final int SMALL_WATCHERS = 3;
+    private static final int LARGE_VALUE_BYTES = 64 << 10;
 
-    static final int CLIENTS = 16;
+    private static final int OBJECTS_PER_CLIENT = 120;
+    private static final int OBJECTS_PER_FILL = 10;
+    private static final int OBJECT_BYTES_MIN = 2 << 10;
+    private static final int OBJECT_BYTES_MAX = 10 << 10;
+    private static final int PAGE_OBJECTS = 200;
 
-    private static final int WATCHERS = 3;
-    private static final int KEYS = 500;
-    private static final ByteString WATCHED_FROM = ByteString.copyFromUtf8("key-1");
-    private static final ByteString WATCHED_TO = ByteString.copyFromUtf8("key-2");
-    private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
-    private static final int PAGE_KEYS = 10;
+    private static final int RETAINED_REVISIONS = 3000;
+    private static final long LEASE_SECONDS = 5;
     private static final long DEADLINE_SECONDS = 60;
 
-    private final ManagedChannel channel;
-    private final List<Thread> clients = new ArrayList<>();
+    private final String prefix;
+    private final Channel plaintext;
+    private final Channel tls;
+    private final ByteString noise;
 
-    /** Starts clients that run until {@code endNanos}. They wait for the member to listen. */
-    TrainingWorkload(InetSocketAddress member, long endNanos) {
-        channel = connect(member);
-        watch();
-        for (int i = 0; i < CLIENTS; i++) {
-            int firstKey = i * KEYS / CLIENTS;
-            clients.add(Thread.ofPlatform().name("client").start(() -> run(firstKey, endNanos)));
+    /** Opens the watches, which last as long as the channels. */
+    TrainingWorkload(String resource, Channel plaintext, Channel tls) {
+        this.prefix = "/registry/" + resource + "/";
+        this.plaintext = plaintext;
+        this.tls = tls;
+        byte[] bytes = new byte[LARGE_VALUE_BYTES];
+        new Random(0).nextBytes(bytes);
+        this.noise = ByteString.copyFrom(bytes);
+        open(asGoClient(tls), WatchGrpc.getWatchMethod()).sendMessage(watch("/registry/", true));
+        ClientCall<WatchRequest, ?> shared = open(plaintext, WatchGrpc.getWatchMethod());
+        for (int i = 0; i < SMALL_WATCHERS; i++) {
+            shared.sendMessage(watch("key-2", false));
         }
     }
 
-    static ManagedChannel connect(InetSocketAddress member) {
-        return NettyChannelBuilder.forAddress(member)
-                .usePlaintext()
-                .directExecutor()
-                .disableRetry()
-                .build();
-    }
-
-    void await() throws InterruptedException {
-        for (Thread client : clients) {
-            client.join();
+    /**
+     * Returns {@code count} clients of each kind. A client takes the number of its next step, which
+     * may be repeated after a failure. Each belongs to one thread.
+     */
+    List<IntConsumer> newClients(int count) {
+        List<IntConsumer> clients = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            clients.add(new SmallClient(i));
+            clients.add(new ObjectClient(i));
         }
-        channel.shutdownNow();
+        return clients;
     }
 
-    private void run(int firstKey, long endNanos) {
-        KVGrpc.KVBlockingStub plain = KVGrpc.newBlockingStub(channel).withWaitForReady();
-        for (int i = 0; i < PUTS_MIN || System.nanoTime() - endNanos < 0; i++) {
-            KVGrpc.KVBlockingStub kv =
-                    i % 2 == 0
-                            ? plain
-                            : plain.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
-            ByteString key = ByteString.copyFromUtf8("key-" + (firstKey + i) % KEYS);
-            PutRequest put = PutRequest.newBuilder().setKey(key).setValue(VALUE).build();
-            RangeRequest.Builder get = RangeRequest.newBuilder().setKey(key);
-            var _ = kv.put(put);
-            if (i % 3 == 0) {
-                var _ = kv.range(get.build());
+    private final class SmallClient implements IntConsumer {
+        private final Random random;
+
+        SmallClient(int number) {
+            random = new Random((prefix + number).hashCode());
+        }
+
+        @Override
+        public void accept(int step) {
+            KVBlockingStub kv = stub(step % 5 == 0 ? tls : plaintext, step);
+            int bytes = random.nextInt(100) == 0 ? LARGE_VALUE_BYTES : SMALL_VALUE_BYTES;
+            PutRequest.Builder put = put(randomKey(), bytes).setPrevKv(random.nextInt(20) == 0);
+            if (random.nextInt(50) == 0) {
+                put.setLease(grantAndRenewLease());
             }
-            if (i % 7 == 0) {
-                var _ = kv.txn(replace(key, put));
+            long revision = kv.put(put.build()).getHeader().getRevision();
+            RangeRequest.Builder get = RangeRequest.newBuilder().setKey(randomKey());
+            switch (random.nextInt(20)) {
+                case 0 -> get.setRangeEnd(endOf("key-")).setLimit(SMALL_PAGE_KEYS);
+                case 1 -> get.setSerializable(true);
+                case 2 -> get.setRevision(Math.max(1, revision - RETAINED_REVISIONS / 3));
+                default -> {}
             }
-            if (i % 19 == 0) {
+            var _ = kv.range(get.build());
+            compactIfDue(kv, revision);
+        }
+
+        private ByteString randomKey() {
+            return ByteString.copyFromUtf8("key-" + random.nextInt(SMALL_KEYS));
+        }
+    }
+
+    /** Creates its objects, and then updates, deletes, reads and lists them. */
+    private final class ObjectClient implements IntConsumer {
+        private final String namespace;
+        private final Random random;
+        private final long[] revisions = new long[OBJECTS_PER_CLIENT];
+        private int objects;
+
+        ObjectClient(int number) {
+            namespace = prefix + "namespace-" + number + "/";
+            random = new Random(namespace.hashCode());
+        }
+
+        @Override
+        public void accept(int step) {
+            KVBlockingStub kv = stub(tls, step);
+            if (step % 5 == 0 && objects < OBJECTS_PER_CLIENT) {
+                fill(kv);
+            }
+            swap(kv, random.nextInt(objects));
+            if (random.nextInt(8) == 0) {
                 var _ =
                         kv.range(
-                                get.setRangeEnd(ByteString.copyFromUtf8("l"))
-                                        .setLimit(PAGE_KEYS)
+                                RangeRequest.newBuilder()
+                                        .setKey(key(random.nextInt(objects)))
                                         .build());
             }
+            if (random.nextInt(200) == 0) {
+                list(kv);
+            }
+        }
+
+        private void fill(KVBlockingStub kv) {
+            TxnRequest.Builder puts = TxnRequest.newBuilder();
+            for (int i = 0; i < OBJECTS_PER_FILL; i++) {
+                puts.addSuccessBuilder().setRequestPut(putObject(objects + i));
+            }
+            long revision = kv.txn(puts.build()).getHeader().getRevision();
+            for (int i = 0; i < OBJECTS_PER_FILL; i++) {
+                revisions[objects++] = revision;
+            }
+        }
+
+        /** The swap that follows a delete fails, and the next one creates the object again. */
+        private void swap(KVBlockingStub kv, int object) {
+            TxnRequest.Builder swap = TxnRequest.newBuilder();
+            swap.addCompareBuilder()
+                    .setKey(key(object))
+                    .setTarget(Compare.CompareTarget.MOD)
+                    .setModRevision(random.nextInt(30) == 0 ? 0 : revisions[object]);
+            RequestOp.Builder change = swap.addSuccessBuilder();
+            if (random.nextInt(30) == 0) {
+                change.getRequestDeleteRangeBuilder().setKey(key(object));
+            } else {
+                change.setRequestPut(putObject(object));
+            }
+            swap.addFailureBuilder().getRequestRangeBuilder().setKey(key(object));
+            TxnResponse response = kv.txn(swap.build());
+            if (response.getSucceeded()) {
+                revisions[object] = response.getHeader().getRevision();
+                compactIfDue(kv, revisions[object]);
+            } else {
+                RangeResponse current = response.getResponses(0).getResponseRange();
+                revisions[object] =
+                        current.getKvsCount() == 0 ? 0 : current.getKvs(0).getModRevision();
+            }
+        }
+
+        private PutRequest.Builder putObject(int object) {
+            return put(key(object), random.nextInt(OBJECT_BYTES_MIN, OBJECT_BYTES_MAX));
+        }
+
+        private ByteString key(int object) {
+            return ByteString.copyFromUtf8(namespace + "object-" + object);
         }
     }
 
-    /** Watches some keys until the channel is shut down. */
-    private void watch() {
-        ClientCall<WatchRequest, WatchResponse> stream =
-                channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT.withWaitForReady());
+    /** Reads all pages at the revision of the first, and then counts the objects. */
+    private void list(KVBlockingStub kv) {
+        RangeRequest.Builder all =
+                RangeRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(prefix))
+                        .setRangeEnd(endOf(prefix));
+        RangeRequest.Builder next = all.clone().setLimit(PAGE_OBJECTS);
+        RangeResponse page = kv.range(next.build());
+        next.setRevision(page.getHeader().getRevision());
+        while (page.getMore()) {
+            next.setKey(page.getKvsList().getLast().getKey().concat(ByteString.copyFromUtf8("\0")));
+            page = kv.range(next.build());
+        }
+        var _ = kv.range(all.setCountOnly(true).build());
+    }
+
+    /** Only one client writes {@code revision}, so no compaction is repeated. */
+    private static void compactIfDue(KVBlockingStub kv, long revision) {
+        if (revision > RETAINED_REVISIONS && revision % (RETAINED_REVISIONS / 2) == 0) {
+            var _ =
+                    kv.compact(
+                            CompactionRequest.newBuilder()
+                                    .setRevision(revision - RETAINED_REVISIONS)
+                                    .build());
+        }
+    }
+
+    /** The lease expires during the run. */
+    private long grantAndRenewLease() {
+        long id =
+                LeaseGrpc.newBlockingStub(tls)
+                        .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build())
+                        .getID();
+        ClientCall<LeaseKeepAliveRequest, ?> renewals =
+                open(tls, LeaseGrpc.getLeaseKeepAliveMethod());
+        renewals.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(id).build());
+        renewals.halfClose();
+        return id;
+    }
+
+    private PutRequest.Builder put(ByteString key, int valueBytes) {
+        return PutRequest.newBuilder().setKey(key).setValue(noise.substring(0, valueBytes));
+    }
+
+    /** Every other step has a deadline and the headers of etcd's Go client. */
+    private static KVBlockingStub stub(Channel channel, int step) {
+        return step % 2 == 0
+                ? KVGrpc.newBlockingStub(channel)
+                : KVGrpc.newBlockingStub(asGoClient(channel))
+                        .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private static Channel asGoClient(Channel channel) {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER), "3.6");
+        return ClientInterceptors.intercept(
+                channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    /** Opens a stream whose responses are read and dropped. */
+    private static <Q, A> ClientCall<Q, A> open(Channel channel, MethodDescriptor<Q, A> method) {
+        ClientCall<Q, A> stream = channel.newCall(method, CallOptions.DEFAULT.withWaitForReady());
         stream.start(new ClientCall.Listener<>() {}, new Metadata());
         stream.request(Integer.MAX_VALUE);
-        WatchCreateRequest.Builder range =
-                WatchCreateRequest.newBuilder().setKey(WATCHED_FROM).setRangeEnd(WATCHED_TO);
-        for (int i = 0; i < WATCHERS; i++) {
-            stream.sendMessage(WatchRequest.newBuilder().setCreateRequest(range).build());
-        }
+        return stream;
     }
 
-    private static TxnRequest replace(ByteString key, PutRequest put) {
-        return TxnRequest.newBuilder()
-                .addCompare(
-                        Compare.newBuilder()
-                                .setKey(key)
-                                .setTarget(Compare.CompareTarget.CREATE)
-                                .setResult(Compare.CompareResult.GREATER))
-                .addSuccess(RequestOp.newBuilder().setRequestPut(put))
-                .addFailure(
-                        RequestOp.newBuilder()
-                                .setRequestRange(RangeRequest.newBuilder().setKey(key)))
+    private static WatchRequest watch(String prefix, boolean previous) {
+        return WatchRequest.newBuilder()
+                .setCreateRequest(
+                        WatchCreateRequest.newBuilder()
+                                .setKey(ByteString.copyFromUtf8(prefix))
+                                .setRangeEnd(endOf(prefix))
+                                .setPrevKv(previous))
                 .build();
+    }
+
+    /** No key of the workload has a later character. */
+    private static ByteString endOf(String prefix) {
+        return ByteString.copyFromUtf8(prefix + "~");
     }
 }
