@@ -33,6 +33,11 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     /** Direct memory counts double, because a member has less of it than its account holds. */
     static final int DIRECT_WEIGHT = 2;
 
+    /**
+     * BoringSSL's engine with RSA certificates: its heap, and its native memory by malloc's count.
+     */
+    static final int NATIVE_TLS_BYTES = 3072 + DIRECT_WEIGHT * 7680;
+
     /** The TLS engine keeps a handshake's messages as fragments, as a transcript and parsed. */
     private static final int HANDSHAKE_WEIGHT = 3;
 

@@ -7,6 +7,8 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.ReferenceCounted;
 
 import org.jspecify.annotations.Nullable;
 
@@ -71,10 +73,13 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         boolean startsTls = in.getByte(in.readerIndex()) == TLS_HANDSHAKE_RECORD;
         if (tls != null && (startsTls || !plaintext)) {
-            if (!connection.meter.tryGrow(ConnectionMeter.TLS_BYTES)) {
+            SslHandler handler = tls.newHandler(context.channel());
+            boolean isNative = handler.engine() instanceof ReferenceCounted;
+            if (!connection.meter.tryGrow(
+                    isNative ? ConnectionMeter.NATIVE_TLS_BYTES : ConnectionMeter.TLS_BYTES)) {
+                ReferenceCountUtil.release(handler.engine());
                 return;
             }
-            SslHandler handler = tls.newHandler(context.channel());
             handler.setHandshakeTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             connection.tls = handler;
             replaceWith(

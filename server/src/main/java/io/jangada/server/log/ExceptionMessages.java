@@ -30,6 +30,13 @@ public final class ExceptionMessages {
     private static final Pattern SYSTEM_CALL =
             Pattern.compile("\\b\\w{1,32}\\(\\.\\.\\) failed(?: with error\\(-?\\d+\\))?: ");
 
+    /** BoringSSL puts a code before its reason, which is the name of a constant. */
+    private static final Pattern NATIVE_TLS_ERROR =
+            Pattern.compile("error:\\p{XDigit}{8}:[\\w .]{1,40}:OPENSSL_internal:(\\w+)");
+
+    /** Netty's message for whatever a trust manager has thrown. */
+    private static final String NATIVE_TLS_WRAPPER = "General OpenSslEngine problem";
+
     /** Exceptions whose name adds nothing to their message. */
     private static final Set<String> GENERIC =
             Set.of(
@@ -103,6 +110,11 @@ public final class ExceptionMessages {
     public static String withoutClassNames(String text) {
         String flat = STACK_FRAME.matcher(text).replaceAll("");
         String plain = CLASS_NAME.matcher(flat).replaceAll(ExceptionMessages::replacement);
+        plain =
+                NATIVE_TLS_ERROR
+                        .matcher(plain)
+                        .replaceAll(error -> lowerCase(error.group(1)).replace('_', ' '))
+                        .replace(NATIVE_TLS_WRAPPER, "certificate check failed");
         return SYSTEM_CALL.matcher(plain).replaceAll("");
     }
 

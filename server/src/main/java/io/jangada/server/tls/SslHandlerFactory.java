@@ -5,9 +5,11 @@ import io.jangada.tls.Tls;
 import io.jangada.transport.PeerTls;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCounted;
+import io.netty.util.concurrent.ImmediateExecutor;
 
+import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -15,16 +17,19 @@ import java.util.concurrent.Executor;
 
 import javax.net.ssl.KeyManager;
 
-/** Creates the TLS handlers of one port, or of the connections to peers. Thread-safe. */
+/**
+ * Creates the TLS handlers of one port, or of the connections to peers. The caller must add each
+ * handler to a pipeline, because its removal frees the native engine. Thread-safe.
+ */
 public final class SslHandlerFactory {
     /** A joining member creates new sockets for each call, and they share one factory. */
     private static final Map<PeerTls, SslHandlerFactory> DIALERS =
             Collections.synchronizedMap(new WeakHashMap<>());
 
-    private final SslContext jdk;
+    private final TlsProviderSelector selector;
 
     private SslHandlerFactory(TlsRole role, Tls tls) {
-        this.jdk = JdkTls.newContext(role, tls);
+        this.selector = new TlsProviderSelector(role, tls);
     }
 
     public static SslHandlerFactory forClientPort(Tls tls) {
@@ -47,7 +52,11 @@ public final class SslHandlerFactory {
 
     /** Returns the handler for a connection that a port has accepted. */
     public SslHandler newHandler(Channel accepted) {
-        return jdk.newHandler(accepted.alloc());
+        String host =
+                accepted.remoteAddress() instanceof InetSocketAddress remote
+                        ? remote.getAddress().getHostAddress()
+                        : "localhost";
+        return newHandler(accepted.alloc(), host, -1, ImmediateExecutor.INSTANCE);
     }
 
     /**
@@ -57,6 +66,16 @@ public final class SslHandlerFactory {
      */
     public SslHandler newHandler(
             ByteBufAllocator allocator, String host, int port, Executor tasks) {
-        return jdk.newHandler(allocator, host, port, tasks);
+        SslHandler handler = new SslHandler(selector.newEngine(allocator, host, port), tasks);
+        if (handler.engine() instanceof ReferenceCounted) {
+            var _ =
+                    handler.handshakeFuture()
+                            .addListener(result -> {
+                                if (!result.isSuccess()) {
+                                    selector.onNativeHandshakeFailed(host, result.cause());
+                                }
+                            });
+        }
+        return handler;
     }
 }

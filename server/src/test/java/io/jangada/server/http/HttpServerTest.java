@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.support.TestCertificates;
 import io.jangada.server.support.TestHttpServer;
 import io.jangada.server.tls.SslHandlerFactory;
@@ -19,6 +21,8 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -48,11 +52,12 @@ final class HttpServerTest {
 
     private final List<HttpExchange> exchanges = new ArrayList<>();
     private HttpHandler handler = _ -> {};
+    private final MemoryAccount account = TestHttpServer.newAccount();
     private final HttpServer server =
             new HttpServer(
                     new HttpServer.Settings(
                             2, 100, Duration.ofSeconds(KEEPALIVE_SECONDS), ConnectionSteering.NONE),
-                    new ConnectionTable(TestHttpServer.newAccount()),
+                    new ConnectionTable(account),
                     exchange -> {
                         exchanges.add(exchange);
                         handler.handle(exchange);
@@ -140,6 +145,25 @@ final class HttpServerTest {
         assertThat(client.isOpen()).isTrue();
         advance(client, 1);
         assertThat(client.isOpen()).isFalse();
+    }
+
+    /** The second round shows that an abandoned handshake does not move its host to the JDK. */
+    @Test
+    void chargesANativeEngineAndItsPartialRecord(@TempDir Path folder) throws Exception {
+        SslHandlerFactory tls = tls(folder);
+        for (int round = 0; round < 2; round++) {
+            EmbeddedChannel client = connect(tls);
+            send(client, TLS_RECORD);
+            SslHandler handler = client.pipeline().get(SslHandler.class);
+            // The record counts once as undecoded input, and three times as a part of the
+            // handshake.
+            assertThat(account.usedBytes(MemoryKind.CONNECTIONS))
+                    .isEqualTo(
+                            ConnectionMeter.SOCKET_BYTES + (18 << 10) + 4L * TLS_RECORD.length());
+            ClientConnection.closeSocket(client);
+            client.runPendingTasks();
+            assertThat(ReferenceCountUtil.refCnt(handler.engine())).isZero();
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.jangada.client.Client;
 import io.jangada.server.config.CipherFlags;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.support.OnBothTlsProviders;
 import io.jangada.server.support.TestCertificates;
 import io.jangada.server.support.TestMember;
 
@@ -21,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Lists of cipher suites that etcd accepts. */
-final class CipherSuitesTest {
+final class CipherSuitesTest extends OnBothTlsProviders {
     private static final String DISABLED = "TLS_RSA_WITH_AES_128_GCM_SHA256";
     private static final String ENABLED = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256";
 

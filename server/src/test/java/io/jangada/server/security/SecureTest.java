@@ -7,6 +7,7 @@ import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
 import io.grpc.TlsChannelCredentials;
 import io.jangada.server.etcd.auth.PermissionMatrix;
+import io.jangada.server.support.OnBothTlsProviders;
 import io.jangada.server.support.TestCertificates;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
@@ -46,7 +47,7 @@ import javax.net.ssl.TrustManager;
  * Which certificates the two ports of a {@code --secure} member accept, and what their holders may
  * do.
  */
-final class SecureTest {
+final class SecureTest extends OnBothTlsProviders {
     private static final Duration DAY = Duration.ofDays(1);
 
     /** The HTTP/2 preface with empty settings, to which a server responds with its own. */

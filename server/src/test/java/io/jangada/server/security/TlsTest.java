@@ -12,6 +12,7 @@ import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
+import io.jangada.server.support.OnBothTlsProviders;
 import io.jangada.server.support.TestCertificates;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
@@ -33,7 +34,7 @@ import java.util.Map;
 
 /** Client TLS: which clients are accepted, as which user, and how certificates are reloaded. */
 @Tag("long")
-final class TlsTest {
+final class TlsTest extends OnBothTlsProviders {
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
 
     @TempDir private Path folder;

@@ -1,5 +1,6 @@
 package io.jangada.server.it.security;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,8 +11,9 @@ import io.jangada.testing.FreePorts;
 import io.jangada.tls.Trust;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -31,11 +33,13 @@ final class RenegotiationIT {
     @TempDir(factory = DiskTempDirFactory.class)
     private Path folder;
 
-    @Test
-    void rejectsTlsRenegotiation() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"auto, BoringSSL", "jdk, the JDK"})
+    void rejectsTlsRenegotiation(String provider, String name) throws Exception {
         int port = FreePorts.free();
         String url = "https://127.0.0.1:" + port;
         List<String> command = new ArrayList<>(JangadaCommand.server());
+        command.add(1, "-Djangada.tlsProvider=" + provider);
         command.addAll(List.of("--data-dir", folder.resolve("data").toString(), "--auto-tls"));
         command.addAll(List.of("--listen-client-urls", url, "--advertise-client-urls", url));
         command.addAll(List.of("--listen-peer-urls", "http://127.0.0.1:" + FreePorts.free()));
@@ -43,6 +47,7 @@ final class RenegotiationIT {
         trustAll.init(null, new TrustManager[] {Trust.insecureTrustAll()}, null);
         try (TestProcess member = TestProcess.start(folder.resolve("log"), command)) {
             member.awaitLine("ready to serve");
+            assertThat(member.log()).containsOnlyOnce("TLS for the client port uses " + name);
             try (SSLSocket socket =
                     (SSLSocket) trustAll.getSocketFactory().createSocket("127.0.0.1", port)) {
                 socket.setSoTimeout(MILLIS_MAX);
