@@ -4,6 +4,7 @@ import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.VersionReader;
 import io.jangada.kv.internal.record.ApiAccess;
+import io.jangada.kv.internal.record.PairSizes;
 import io.jangada.kv.internal.record.StoredValue;
 import io.jangada.kv.internal.record.VersionIndex;
 
@@ -38,12 +39,8 @@ final class PackageAccess extends ApiAccess {
 
     @Override
     public StoredPairs pairs(
-            VersionIndex versions,
-            long bytes,
-            boolean keysOnly,
-            VersionReader reader,
-            RevisionPin pin) {
-        return new StoredPairs(versions, bytes, keysOnly, reader, pin);
+            VersionIndex versions, PairSizes sizes, VersionReader reader, RevisionPin pin) {
+        return new StoredPairs(versions, sizes, reader, pin);
     }
 
     @Override

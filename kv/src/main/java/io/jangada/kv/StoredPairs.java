@@ -1,5 +1,6 @@
 package io.jangada.kv;
 
+import io.jangada.kv.internal.record.PairSizes;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
@@ -42,20 +43,18 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
     }
 
     private final VersionIndex versions;
-    private final long bytes;
+    private final PairSizes sizes;
     private final boolean keysOnly;
     private final VersionReader reader;
     private final RevisionPin pin;
 
     StoredPairs(
             VersionIndex versions,
-            long bytes,
-            boolean keysOnly,
+            PairSizes sizes,
             VersionReader reader,
             RevisionPin pin) {
         this.versions = versions;
-        this.bytes = bytes;
-        this.keysOnly = keysOnly;
+        this.sizes = sizes; this.keysOnly = sizes.keysOnly();
         this.reader = reader;
         this.pin = pin;
     }
@@ -139,8 +138,13 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
 
     /** The size of all pairs, as {@link ResultBudget#bytesOf} counts it. */
     public long bytes() {
-        return bytes;
-    }
+        return sizes.bytes(); }
+
+/** The size of all pairs as a repeated {@code mvccpb.KeyValue} field of etcd's API, in protobuf's encoding, with their tags and lengths. It needs no scan. */
+public long encodedBytes() { return sizes.encodedBytes(); }
+
+/** The size of the largest pair in that encoding, without its tag and length. */
+public int largestEncodedBytes() { return sizes.largestEncodedBytes(); }
 
     /** About how much heap this list takes. */
     public long heapBytes() {
@@ -204,7 +208,7 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
     /** Describes the list without reading it. */
     @Override
     public String toString() {
-        return size() + " stored pairs of " + bytes + " bytes";
+        return size() + " stored pairs of " + bytes() + " bytes";
     }
 
     /** Releases the versions. Idempotent. */

@@ -1,5 +1,6 @@
 package io.jangada.kv.internal.disk;
 
+import io.jangada.kv.internal.record.PairSizes;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.KeyValue;
@@ -39,15 +40,11 @@ final class StoredPairCollector implements PairCollector {
     /** Null once the versions are only counted. */
     private @Nullable VersionList list;
 
-    /** The pairs that the budget has counted, and their cost. */
-    private int count;
+    /** The pairs that the budget has counted. */
+private PairSizes counted;
 
-    private long bytes;
-
-    /** All candidates of a sort so far, and their cost. */
-    private long candidates;
-
-    private long candidateBytes;
+/** All candidates of a sort so far. */
+private final PairSizes candidates;
 
     /** The last version of a range that is sorted in passes, if its limit cuts it. */
     private @Nullable Numbers last;
@@ -62,13 +59,13 @@ final class StoredPairCollector implements PairCollector {
         this.reader = reader;
         this.budget = budget;
         this.keysOnly = keysOnly;
-        this.scan = scan;
+        this.scan = scan; this.counted = new PairSizes(keysOnly); this.candidates = new PairSizes(keysOnly);
         this.list = new VersionList(reader);
     }
 
     @Override
     public void add(KeyVersion version) {
-        count(version.key().size(), KeyVersion.valueSize(version));
+        counted.add(Numbers.of((StoredVersion) version));
         if (scan != null && budget.isRescanning()) {
             list = null;
         }
@@ -81,36 +78,28 @@ final class StoredPairCollector implements PairCollector {
     private boolean keepsKeys(VersionList versions) {
         return scan != null
                 && !scan.range().span().isSingleKey()
-                && budget.isOnlyListOfRead(count)
+                && budget.isOnlyListOfRead(count())
                 && versions.holdsAtMost(reader.memory().readAheadBytes());
     }
 
-    private void count(int keySize, int valueSize) {
-        count++;
-        bytes += cost(keySize, valueSize);
-    }
-
-    private long cost(int keySize, int valueSize) {
-        return SizeAccounting.OVERHEAD + keySize + (keysOnly ? 0 : valueSize);
-    }
+    private int count() { return (int) counted.count(); }
 
     @Override
     public void addCandidate(KeyVersion version) {
-        candidates++;
-        candidateBytes += cost(version.key().size(), KeyVersion.valueSize(version));
+        candidates.add(Numbers.of((StoredVersion) version));
         int limit = Ranges.keysMax(requireNonNull(scan).range());
-        long pairs = Math.min(candidates, limit);
+        long pairs = Math.min(candidates.count(), limit);
         if (list != null && budget.hasRoomToSort(pairs)) {
             list.addCandidate((StoredVersion) version);
         } else {
             list = null;
-            budget.requireRoomForPasses(pairs, candidates > limit);
+            budget.requireRoomForPasses(pairs, candidates.count() > limit);
         }
     }
 
     @Override
     public int size() {
-        return list == null ? count : list.size();
+        return list == null ? count() : list.size();
     }
 
     @Override
@@ -127,25 +116,23 @@ final class StoredPairCollector implements PairCollector {
             return;
         }
         int limit = Ranges.keysMax(requireNonNull(scan).range());
-        if (candidates <= limit) {
-            count = (int) candidates;
-            bytes = candidateBytes;
+        if (candidates.count() <= limit) { counted = candidates;
         } else {
             countFirst(limit);
         }
-        budget.addInPasses(count, bytes);
+        budget.addInPasses(count(), counted.bytes());
     }
 
     /** Finds the pairs within the limit by the passes that the result will repeat. */
     private void countFirst(int limit) {
         RescannedVersions.Pages pages = pages(reader);
         StoredVersion after = null;
-        while (count < limit) {
-            VersionList page = pages.next(after, limit - count);
+        while (count() < limit) {
+            VersionList page = pages.next(after, limit - count());
             if (page.size() == 0) {
                 throw reader.missing("a key that an earlier pass of a sort found");
             }
-            page.forEach(each -> count(each.keySize(), each.valueSize()));
+            page.forEach(counted::add);
             after = page.version(page.size() - 1);
         }
         last = Numbers.of(requireNonNull(after));
@@ -162,7 +149,7 @@ final class StoredPairCollector implements PairCollector {
         budget.addSorted(sorted.size());
         for (int index = 0; index < sorted.size(); index++) {
             Numbers numbers = sorted.numbers(index);
-            count(numbers.keySize(), numbers.valueSize());
+            counted.add(numbers);
             budget.tryAdd(numbers.keySize(), keysOnly ? 0 : numbers.valueSize());
         }
     }
@@ -183,7 +170,7 @@ final class StoredPairCollector implements PairCollector {
     }
 
     private boolean isStreamed() {
-        return budget.isStreaming() && count > 0;
+        return budget.isStreaming() && count() > 0;
     }
 
     private StoredPairs stream(RevisionPin pin) {
@@ -191,14 +178,14 @@ final class StoredPairCollector implements PairCollector {
         VersionIndex versions =
                 list != null
                         ? list.through(pinned, keepsKeys(list))
-                        : new RescannedVersions(pages(pinned), count, pinned, pin);
-        return ApiAccess.get().pairs(versions, bytes, keysOnly, pinned, pin);
+                        : new RescannedVersions(pages(pinned), count(), pinned, pin);
+        return ApiAccess.get().pairs(versions, counted, pinned, pin);
     }
 
     private List<KeyValue> loadAll() {
         VersionList versions = requireNonNull(list);
-        List<StoredVersion> all = new ArrayList<>(count);
-        while (all.size() < count) {
+        List<StoredVersion> all = new ArrayList<>(count());
+        while (all.size() < count()) {
             all.add(versions.version(all.size()));
         }
         return reader.loadAll(all, keysOnly);

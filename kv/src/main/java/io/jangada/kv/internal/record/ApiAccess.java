@@ -53,11 +53,7 @@ public abstract class ApiAccess {
 
     /** Takes over {@code pin}. */
     public abstract StoredPairs pairs(
-            VersionIndex versions,
-            long bytes,
-            boolean keysOnly,
-            VersionReader reader,
-            RevisionPin pin);
+            VersionIndex versions, PairSizes sizes, VersionReader reader, RevisionPin pin);
 
     public abstract StoreHistory history(Store store);
 

@@ -55,8 +55,8 @@ final class KvResponder {
     }
 
     /**
-     * Measures the response, which takes time in proportion to its keys and may scan the store. The
-     * message takes over {@code result}, which is released if this method throws.
+     * Measures the response, which takes time in proportion to its loaded pairs. The message takes
+     * over {@code result}, which is released if this method throws.
      *
      * @throws StatusRuntimeException if the response is too large for a protobuf message
      */

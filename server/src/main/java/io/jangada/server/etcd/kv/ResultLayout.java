@@ -78,34 +78,12 @@ final class ResultLayout {
         if (!(pairs instanceof StoredPairs stored)) {
             return layout.addElements(field, new Pairs(pairs));
         }
-        Measurement sizes = new Measurement(field);
-        stored.forEachOutline(sizes);
+
         return layout.addMeasured(
-                field, new ReadAheadPairs(stored), sizes.totalBytes, sizes.largestBytes);
-    }
-
-    /** Measures stored pairs in any order, which saves a sorted list its passes. */
-    private static final class Measurement implements StoredPairs.OutlineVisitor {
-        private final int field;
-        private long totalBytes;
-        private int largestBytes;
-
-        Measurement(int field) {
-            this.field = field;
-        }
-
-        @Override
-        public void visit(
-                int keySize,
-                int valueSize,
-                long createRevision,
-                long modRevision,
-                long version,
-                long lease) {
-            int bytes = pairBytes(keySize, valueSize, createRevision, modRevision, version, lease);
-            totalBytes += MessageLayout.fieldBytes(field, bytes);
-            largestBytes = Math.max(largestBytes, bytes);
-        }
+                field,
+                new ReadAheadPairs(stored),
+                stored.encodedBytes(),
+                stored.largestEncodedBytes());
     }
 
     private static MessageLayout startingWith(Message.Builder fields) {
@@ -185,30 +163,14 @@ final class ResultLayout {
         }
     }
 
-    private static int pairBytes(KeyValue pair) {
-        return pairBytes(
-                pair.key().size(),
-                pair.value().size(),
-                pair.createRevision(),
-                pair.modRevision(),
-                pair.version(),
-                pair.lease());
-    }
-
     /** Returns the size of a pair in protobuf's encoding. */
-    private static int pairBytes(
-            int keySize,
-            int valueSize,
-            long createRevision,
-            long modRevision,
-            long version,
-            long lease) {
-        return bytesField(keySize)
-                + numberField(createRevision)
-                + numberField(modRevision)
-                + numberField(version)
-                + bytesField(valueSize)
-                + numberField(lease);
+    private static int pairBytes(KeyValue pair) {
+        return bytesField(pair.key().size())
+                + numberField(pair.createRevision())
+                + numberField(pair.modRevision())
+                + numberField(pair.version())
+                + bytesField(pair.value().size())
+                + numberField(pair.lease());
     }
 
     private static int bytesField(int size) {

@@ -140,6 +140,23 @@ final class ResultLayoutTest {
         assertThat(pairs.load(0)).isEqualTo(first);
     }
 
+    @Test
+    void measuresAListWithoutTheStore() {
+        Result.RangeResult result = (Result.RangeResult) filled(true).range(ALL, streaming());
+        var whole = ResponseMapper.range(HEADER, result);
+        StoredPairs.release(result);
+
+        MessageLayout layout = ResultLayout.of(HEADER, result);
+
+        assertThat(layout.bytes()).isEqualTo(whole.getSerializedSize());
+        assertThat(layout.elementBytesMax())
+                .isEqualTo(
+                        whole.getKvsList().stream()
+                                .mapToInt(Message::getSerializedSize)
+                                .max()
+                                .orElseThrow());
+    }
+
     private static ResultBudget streaming() {
         return ResultBudget.unlimited()
                 .streamAbove(0)
