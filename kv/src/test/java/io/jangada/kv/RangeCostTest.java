@@ -102,6 +102,17 @@ final class RangeCostTest {
     }
 
     @Test
+    void pageReadsItsBlocksWithOneScan() {
+        putEach(2_000, 1);
+        cost(ALL.withCountOnly(), 2_000);
+        engine.calls.clear();
+
+        assertThat(cost(() -> store.range(Range.of(Span.of(key(70), key(570))).limit(500))))
+                .isEqualTo(500);
+        assertThat(engine.calls).containsOnlyOnce("scan KEYS");
+    }
+
+    @Test
     void transactionScansTheKeysThatItDeletedOnlyOnce() {
         putEach(2_000, 1);
         List<Operation> operations = new ArrayList<>(List.of(DeleteRange.of(ALL.span())));

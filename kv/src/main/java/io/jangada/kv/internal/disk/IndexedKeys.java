@@ -22,6 +22,11 @@ import java.util.function.Consumer;
 final class IndexedKeys implements KeyCounter {
     private static final int BATCH_HEADS_MAX = 256;
 
+    /** Adjacent blocks share a cursor, up to this many of them and of their live keys. */
+    private static final int RUN_BLOCKS_MAX = 16;
+
+    private static final int RUN_KEYS_MAX = 1024;
+
     private final EngineVersionStorage storage;
     private final EngineVersionReader reader;
     private final CountedIndex index;
@@ -65,13 +70,7 @@ final class IndexedKeys implements KeyCounter {
     }
 
     private long scanCount(BlockTree block, KeyInterval part) {
-        // The writer changes nothing while it counts, so it sees all of its own revision so far.
-        BlockScan scan =
-                new BlockScan(
-                        block,
-                        part,
-                        Math.max(revision, storage.completedRevision()),
-                        BATCH_HEADS_MAX);
+        BlockScan scan = new BlockScan(List.of(block), part, BATCH_HEADS_MAX);
         long[] count = {0};
         while (scan.read(BATCH_HEADS_MAX, false, ignored -> count[0]++)) {}
         return count[0];
@@ -113,7 +112,7 @@ final class IndexedKeys implements KeyCounter {
                 int batch = missing > 0 ? Math.clamp(missing, 1, BATCH_HEADS_MAX) : BATCH_HEADS_MAX;
                 while (ready.isEmpty()) {
                     if (scan == null || !scan.read(batch, true, ready::add)) {
-                        scan = nextBlock(batch);
+                        scan = nextRun();
                         if (scan == null) {
                             return false;
                         }
@@ -122,20 +121,21 @@ final class IndexedKeys implements KeyCounter {
                 return true;
             }
 
-            private @Nullable BlockScan nextBlock(int batch) {
+            private @Nullable BlockScan nextRun() {
                 if (nextBlockStart == null) {
                     return null;
                 }
                 KeyInterval rest = new KeyInterval(nextBlockStart, keys.end());
-                BlockTree block = index.tree().firstOccupied(rest, revision);
-                nextBlockStart = block == null ? null : block.keys().end();
-                return block == null
+                // A caller that wants very many keys may yet stop early, so its runs start small.
+                int expected =
+                        missing > 0 && missing <= RUN_KEYS_MAX
+                                ? (int) missing
+                                : Math.clamp(wanted - missing, BATCH_HEADS_MAX, RUN_KEYS_MAX);
+                List<BlockTree> run = firstRun(rest, expected);
+                nextBlockStart = run.isEmpty() ? null : run.getLast().keys().end();
+                return run.isEmpty()
                         ? null
-                        : new BlockScan(
-                                block,
-                                block.keys().intersection(rest),
-                                storage.completedRevision(),
-                                batch);
+                        : new BlockScan(run, rest, expected == missing ? expected : 2 * expected);
             }
 
             @Override
@@ -149,20 +149,51 @@ final class IndexedKeys implements KeyCounter {
         };
     }
 
-    /** Reads the heads of a block, or of a part of one, and tallies them for the index. */
+    /** The first adjacent blocks that may have live keys, until they have about {@code wanted}. */
+    private List<BlockTree> firstRun(KeyInterval keys, int wanted) {
+        BlockTree tree = index.tree();
+        List<BlockTree> run = new ArrayList<>();
+        long found = 0;
+        BlockTree block = tree.firstOccupied(keys, revision);
+        while (block != null && run.size() < RUN_BLOCKS_MAX) {
+            long count = block.countAt(revision);
+            if (count == 0 && !run.isEmpty()) {
+                break;
+            }
+            // Most of the first block may lie before the keys.
+            found += run.isEmpty() ? 0 : Math.max(count, 0);
+            run.add(block);
+            Key end = block.keys().end();
+            if (found >= wanted || end == null || new KeyInterval(end, keys.end()).isEmpty()) {
+                break;
+            }
+            block = tree.blockOf(end);
+        }
+        return run;
+    }
+
+    /** Reads the heads that adjacent blocks have in an interval, and tallies them for the index. */
     private final class BlockScan {
-        private final BlockTally tally;
+        /** One for each block that the scan has not left. */
+        private final ArrayDeque<BlockTally> tallies = new ArrayDeque<>();
+
         private final RecordCursor records;
 
-        BlockScan(BlockTree block, KeyInterval part, long seenRevision, int firstBatch) {
-            tally =
-                    new BlockTally(
-                            index,
-                            block,
-                            part,
-                            complete ? revision : BlockTally.INCOMPLETE,
-                            seenRevision);
-            records = reader.heads(part).startWith(firstBatch);
+        BlockScan(List<BlockTree> blocks, KeyInterval keys, int firstBatch) {
+            long seenRevision = storage.completedRevision();
+            for (BlockTree block : blocks) {
+                tallies.add(
+                        new BlockTally(
+                                index,
+                                block,
+                                block.keys().intersection(keys),
+                                complete ? revision : BlockTally.INCOMPLETE,
+                                seenRevision));
+            }
+            KeyInterval all =
+                    new KeyInterval(
+                            blocks.getFirst().keys().start(), blocks.getLast().keys().end());
+            records = reader.heads(all.intersection(keys)).startWith(firstBatch);
         }
 
         /**
@@ -186,13 +217,16 @@ final class IndexedKeys implements KeyCounter {
                 StoredVersion version =
                         answers(head, exact) || !head.hasPrevious() ? head : older.next();
                 boolean isLive = answers(version, exact) && !version.isTombstone();
-                tally.add(head, isLive);
+                while (tallies.element().endsBefore(head.key())) {
+                    tallies.remove().finish();
+                }
+                tallies.element().add(head, isLive);
                 if (isLive) {
                     live.accept(version);
                 }
             }
             if (heads.isEmpty()) {
-                tally.finish();
+                tallies.forEach(BlockTally::finish);
             }
             return !heads.isEmpty();
         }

@@ -17,9 +17,11 @@ record KeyOrderPages(RangeScan scan, EngineVersionReader reader)
     @Override
     public VersionList next(@Nullable StoredVersion after, int count) {
         VersionList page = new VersionList(reader);
+        long pairBytes = SizeAccounting.OVERHEAD + (after == null ? 0 : after.key().size());
         scan.visit(
                 reader,
                 after == null ? null : after.key(),
+                Math.min(count, Math.ceilDiv(scanBytes(), pairBytes)),
                 version -> {
                     page.add(version, false);
                     return page.size() < count && page.heapBytes() < scanBytes();
@@ -33,6 +35,7 @@ record KeyOrderPages(RangeScan scan, EngineVersionReader reader)
         scan.visit(
                 reader,
                 null,
+                count,
                 version -> {
                     action.accept(Numbers.of(version));
                     return --left[0] > 0;

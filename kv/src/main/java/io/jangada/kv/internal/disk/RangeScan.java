@@ -25,14 +25,15 @@ record RangeScan(Range range, Position end) {
      * false.
      *
      * @param after the last key to skip, or null
-     */
-    void visit(EngineVersionReader reader, @Nullable Key after, Predicate<StoredVersion> visitor) {
+ * @param wanted how many versions the visitor is expected to take
+ */
+void visit(EngineVersionReader reader, @Nullable Key after, long wanted, Predicate<StoredVersion> visitor) {
         KeyInterval keys = KeyInterval.of(range.span());
         if (after != null) {
             keys = new KeyInterval(after.successor(), keys.end());
         }
         if (end.isSummary()) {
-            for (StoredVersion version : reader.live(keys, end.revision() - 1, Long.MAX_VALUE)) {
+            for (StoredVersion version : reader.live(keys, end.revision() - 1, wanted)) {
                 if (Ranges.admits(range.filter(), version) && !visitor.test(version)) {
                     return;
                 }

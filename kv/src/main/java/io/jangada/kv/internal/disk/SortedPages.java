@@ -30,7 +30,7 @@ record SortedPages(RangeScan scan, EngineVersionReader reader, int pageKeys, @Nu
     public VersionList next(@Nullable StoredVersion after, int count) {
         Selection selection =
                 new Selection(after == null ? null : sortItem(after), Math.min(count, pageKeys));
-        scan.visit(reader, null, selection);
+        scan.visit(reader, null, Long.MAX_VALUE, selection);
         return selection.cut();
     }
 
@@ -42,6 +42,7 @@ record SortedPages(RangeScan scan, EngineVersionReader reader, int pageKeys, @Nu
         scan.visit(
                 reader,
                 null,
+                Long.MAX_VALUE,
                 version -> {
                     if (end == null || order.compare(sortItem(version), end) <= 0) {
                         action.accept(Numbers.of(version));

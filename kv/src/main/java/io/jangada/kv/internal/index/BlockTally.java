@@ -78,6 +78,10 @@ public final class BlockTally {
                         head.isTombstone() ? head.modRevision() : head.createRevision());
     }
 
+    public boolean endsBefore(Key key) {
+        return end != null && end.compareTo(key) <= 0;
+    }
+
     /** Call this only if the scan has reached the end of its keys. */
     public void finish() {
         if (full != null) {

@@ -111,7 +111,7 @@ public final class BlockTree {
         return first != null ? first : halves.right.firstOccupied(keys, revision);
     }
 
-    BlockTree blockOf(Key key) {
+    public BlockTree blockOf(Key key) {
         if (halves == null) {
             return this;
         }
