@@ -1,17 +1,17 @@
 package io.jangada.kv;
 
-import io.jangada.kv.internal.record.PairSizes;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.mvcc.VersionReader;
+import io.jangada.kv.internal.record.PackedVersions.Numbers;
+import io.jangada.kv.internal.record.PairSizes;
 import io.jangada.kv.internal.record.StoredValue;
 import io.jangada.kv.internal.record.VersionIndex;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.AbstractList;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -48,13 +48,10 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
     private final VersionReader reader;
     private final RevisionPin pin;
 
-    StoredPairs(
-            VersionIndex versions,
-            PairSizes sizes,
-            VersionReader reader,
-            RevisionPin pin) {
+    StoredPairs(VersionIndex versions, PairSizes sizes, VersionReader reader, RevisionPin pin) {
         this.versions = versions;
-        this.sizes = sizes; this.keysOnly = sizes.keysOnly();
+        this.sizes = sizes;
+        this.keysOnly = sizes.keysOnly();
         this.reader = reader;
         this.pin = pin;
     }
@@ -115,20 +112,22 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
      */
     public List<KeyValue> read(int from, long bytesMax) {
         pin.requireOpen();
-        List<KeyVersion> batch = new ArrayList<>();
-        batch.add(versions.version(from));
-        long room = bytesMax - cost(from);
-        for (int index = from + 1; room > 0 && index < size(); index++) {
-            room -= cost(index);
-            if (room >= 0) {
-                batch.add(versions.version(index));
-            }
+        long[] room = {bytesMax - cost(versions.numbers(from))};
+        if (room[0] <= 0) {
+            return List.of(get(from));
         }
-        return reader.loadAll(batch, keysOnly);
+        return reader.loadAll(
+                versions.versions(
+                        from,
+                        next -> {
+                            room[0] -= cost(next);
+                            return room[0] >= 0;
+                        }),
+                keysOnly);
     }
 
-    private long cost(int index) {
-        return SizeAccounting.OVERHEAD + keySize(index) + valueSize(index);
+    private long cost(Numbers pair) {
+        return SizeAccounting.OVERHEAD + pair.keySize() + (keysOnly ? 0 : pair.valueSize());
     }
 
     @Override
@@ -138,13 +137,21 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
 
     /** The size of all pairs, as {@link ResultBudget#bytesOf} counts it. */
     public long bytes() {
-        return sizes.bytes(); }
+        return sizes.bytes();
+    }
 
-/** The size of all pairs as a repeated {@code mvccpb.KeyValue} field of etcd's API, in protobuf's encoding, with their tags and lengths. It needs no scan. */
-public long encodedBytes() { return sizes.encodedBytes(); }
+    /**
+     * The size of all pairs as a repeated {@code mvccpb.KeyValue} field of etcd's API, in
+     * protobuf's encoding, with their tags and lengths. It needs no scan.
+     */
+    public long encodedBytes() {
+        return sizes.encodedBytes();
+    }
 
-/** The size of the largest pair in that encoding, without its tag and length. */
-public int largestEncodedBytes() { return sizes.largestEncodedBytes(); }
+    /** The size of the largest pair in that encoding, without its tag and length. */
+    public int largestEncodedBytes() {
+        return sizes.largestEncodedBytes();
+    }
 
     /** About how much heap this list takes. */
     public long heapBytes() {

@@ -62,4 +62,20 @@ final class PageValuesTest {
             assertThat(pairs.heapBytes()).isBetween(500L * 256, 256L << 10);
         }
     }
+
+    @Test
+    void listWithoutKeysLooksUpOneKeyForEachBatch() {
+        List<KeyValue> expected = StoreFixtures.read(store, ALL).kvs();
+        Result result = store.range(ALL, ResultBudget.unlimited().streamAbove(0));
+        StoreFixtures.apply(store, StoreFixtures.put("k150", "updated"));
+        StoreFixtures.apply(store, StoreFixtures.put("k150a", "created"));
+        StoreFixtures.apply(store, StoreFixtures.delete("k151"));
+        engine.calls.clear();
+
+        try (StoredPairs pairs = (StoredPairs) ((Result.RangeResult) result).kvs()) {
+            assertThat(pairs.read(7, 200L * PAIR_BYTES)).isEqualTo(expected.subList(7, 207));
+            assertThat(lookups()).containsOnlyOnce("get CHANGES");
+            assertThat(pairs.read(400, Long.MAX_VALUE)).isEqualTo(expected.subList(400, 500));
+        }
+    }
 }

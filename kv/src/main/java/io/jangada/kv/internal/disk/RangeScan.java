@@ -19,15 +19,26 @@ import java.util.function.Predicate;
  *     where a transaction read between two of its writes
  */
 record RangeScan(Range range, Position end) {
+    /**
+     * Whether the result has every live key between its first and its last, in key order, and the
+     * index can find them.
+     */
+    boolean yieldsAdjacentKeys() {
+        return end.isSummary() && range.sort().isByKey() && range.filter().isNone();
+    }
 
     /**
      * Visits the live versions that the filter admits in key order, until {@code visitor} returns
      * false.
      *
      * @param after the last key to skip, or null
- * @param wanted how many versions the visitor is expected to take
- */
-void visit(EngineVersionReader reader, @Nullable Key after, long wanted, Predicate<StoredVersion> visitor) {
+     * @param wanted how many versions the visitor is expected to take
+     */
+    void visit(
+            EngineVersionReader reader,
+            @Nullable Key after,
+            long wanted,
+            Predicate<StoredVersion> visitor) {
         KeyInterval keys = KeyInterval.of(range.span());
         if (after != null) {
             keys = new KeyInterval(after.successor(), keys.end());

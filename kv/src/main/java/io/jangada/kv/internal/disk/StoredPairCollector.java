@@ -1,6 +1,5 @@
 package io.jangada.kv.internal.disk;
 
-import io.jangada.kv.internal.record.PairSizes;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.KeyValue;
@@ -11,9 +10,9 @@ import io.jangada.kv.internal.mvcc.PairCollector;
 import io.jangada.kv.internal.mvcc.Ranges;
 import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.RevisionPin;
-import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.record.ApiAccess;
 import io.jangada.kv.internal.record.PackedVersions.Numbers;
+import io.jangada.kv.internal.record.PairSizes;
 import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.internal.record.VersionIndex;
 
@@ -41,10 +40,10 @@ final class StoredPairCollector implements PairCollector {
     private @Nullable VersionList list;
 
     /** The pairs that the budget has counted. */
-private PairSizes counted;
+    private PairSizes counted;
 
-/** All candidates of a sort so far. */
-private final PairSizes candidates;
+    /** All candidates of a sort so far. */
+    private final PairSizes candidates;
 
     /** The last version of a range that is sorted in passes, if its limit cuts it. */
     private @Nullable Numbers last;
@@ -59,7 +58,9 @@ private final PairSizes candidates;
         this.reader = reader;
         this.budget = budget;
         this.keysOnly = keysOnly;
-        this.scan = scan; this.counted = new PairSizes(keysOnly); this.candidates = new PairSizes(keysOnly);
+        this.scan = scan;
+        this.counted = new PairSizes(keysOnly);
+        this.candidates = new PairSizes(keysOnly);
         this.list = new VersionList(reader);
     }
 
@@ -82,7 +83,9 @@ private final PairSizes candidates;
                 && versions.holdsAtMost(reader.memory().readAheadBytes());
     }
 
-    private int count() { return (int) counted.count(); }
+    private int count() {
+        return (int) counted.count();
+    }
 
     @Override
     public void addCandidate(KeyVersion version) {
@@ -116,7 +119,8 @@ private final PairSizes candidates;
             return;
         }
         int limit = Ranges.keysMax(requireNonNull(scan).range());
-        if (candidates.count() <= limit) { counted = candidates;
+        if (candidates.count() <= limit) {
+            counted = candidates;
         } else {
             countFirst(limit);
         }
@@ -175,11 +179,18 @@ private final PairSizes candidates;
 
     private StoredPairs stream(RevisionPin pin) {
         EngineVersionReader pinned = storage.reader(pin);
-        VersionIndex versions =
-                list != null
-                        ? list.through(pinned, keepsKeys(list))
-                        : new RescannedVersions(pages(pinned), count(), pinned, pin);
-        return ApiAccess.get().pairs(versions, counted, pinned, pin);
+        return ApiAccess.get().pairs(index(pinned, pin), counted, pinned, pin);
+    }
+
+    private VersionIndex index(EngineVersionReader pinned, RevisionPin pin) {
+        if (list == null) {
+            return new RescannedVersions(pages(pinned), count(), pinned, pin);
+        }
+        boolean keepsKeys = keepsKeys(list);
+        VersionList kept = list.through(pinned, keepsKeys);
+        return !keepsKeys && scan != null && scan.yieldsAdjacentKeys()
+                ? new AdjacentVersions(kept, scan, pinned)
+                : kept;
     }
 
     private List<KeyValue> loadAll() {
