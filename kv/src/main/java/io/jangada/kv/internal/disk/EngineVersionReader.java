@@ -76,8 +76,8 @@ public final class EngineVersionReader implements VersionReader {
     @Override
     public @Nullable KeyVersions get(Key key) {
         int slot = cache.slotOf(key);
-        HeadCache.Entry seen = cache.entry(slot);
-        StoredVersion head = HeadCache.head(seen, key);
+        HeadBucket seen = cache.bucket(slot);
+        StoredVersion head = cache.head(seen, key);
         if (head == null) {
             if (cache.isAbsent(seen, key)) {
                 return null;
@@ -169,7 +169,7 @@ public final class EngineVersionReader implements VersionReader {
         List<byte[]> keys = new ArrayList<>(pairs.length);
         for (int i = 0; i < pairs.length; i++) {
             StoredVersion version = (StoredVersion) versions.get(i);
-            Value known = version.value() != null ? version.value() : cachedValue(version);
+            Value known = version.value() != null ? version.value() : cache.value(version);
             if (known != null) {
                 pairs[i] = KeyVersion.withValue(version, known);
             } else {
@@ -184,12 +184,6 @@ public final class EngineVersionReader implements VersionReader {
             }
         }
         return List.of(pairs);
-    }
-
-    private @Nullable Value cachedValue(StoredVersion version) {
-        StoredVersion head =
-                HeadCache.head(cache.entry(cache.slotOf(version.key())), version.key());
-        return head != null && head.id() == version.id() ? head.value() : null;
     }
 
     @Override
@@ -207,8 +201,8 @@ public final class EngineVersionReader implements VersionReader {
 
     private Value readValue(StoredVersion version) {
         int slot = cache.slotOf(version.key());
-        HeadCache.Entry seen = cache.entry(slot);
-        StoredVersion head = HeadCache.head(seen, version.key());
+        HeadBucket seen = cache.bucket(slot);
+        StoredVersion head = cache.head(seen, version.key());
         boolean isCachedHead = head != null && head.id() == version.id();
         Value cached = head != null && isCachedHead ? head.value() : null;
         if (cached != null) {
@@ -216,7 +210,7 @@ public final class EngineVersionReader implements VersionReader {
         }
         Value value =
                 checkedValue(version, engine.get(Table.VALUES, Records.valueKey(version.id())));
-        if (isCachedHead && cache.fits(version.with(value))) {
+        if (isCachedHead && cache.fits(value.size())) {
             cache.fill(slot, seen, version.with(value));
         }
         return value;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Value;
+import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.StoredVersion;
 
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ final class HeadCacheTest {
     }
 
     private @Nullable StoredVersion cached(Key key) {
-        return HeadCache.head(cache.entry(cache.slotOf(key)), key);
+        return cache.head(cache.bucket(cache.slotOf(key)), key);
     }
 
     @Test
@@ -49,12 +50,52 @@ final class HeadCacheTest {
     }
 
     @Test
+    void evictsValuesBeforeHeads() {
+        List<Key> keys = IntStream.range(0, 800).mapToObj(i -> Key.of("k" + i)).toList();
+        keys.forEach(key -> cache.update(key, head(key, 1, 1_000)));
+
+        assertThat(keys).allMatch(key -> cached(key) != null);
+    }
+
+    @Test
+    void headsLeaveRoomForValues() {
+        for (int i = 0; i < 2_000; i++) {
+            Key key = Key.of("k".repeat(100) + i);
+            cache.update(key, head(key, 1, 1));
+            assertThat(cache.bytes()).isLessThanOrEqualTo(CAPACITY);
+        }
+        List<StoredVersion> heads =
+                IntStream.range(0, 20).mapToObj(i -> head(Key.of("k" + i), 1, 1_000)).toList();
+        heads.forEach(head -> cache.update(head.key(), head));
+
+        assertThat(heads).filteredOn(head -> cache.value(head) != null).hasSizeGreaterThan(10);
+    }
+
+    @Test
+    void holdsTheLargestRecordAndKeyButNoLongerKey() {
+        HeadCache large = new HeadCache(1 << 20);
+        Key longest = Key.of("k".repeat(HeadBucket.KEY_BYTES_MAX));
+        Value inline = Value.of("v".repeat(Records.INLINE_VALUE_BYTES_MAX));
+        for (Key key : List.of(longest, longest.successor())) {
+            StoredVersion head =
+                    StoredVersion.of(
+                            new KeyValue(key, 2, Long.MAX_VALUE, Long.MAX_VALUE, inline, -1),
+                            Long.MAX_VALUE,
+                            true);
+            large.update(key, head);
+
+            assertThat(large.head(large.bucket(large.slotOf(key)), key))
+                    .isEqualTo(key.equals(longest) ? head : null);
+        }
+    }
+
+    @Test
     void dropsTheOldestOfTooManyKeysInOneSlot() {
         List<Key> keys =
                 IntStream.range(0, 100_000)
                         .mapToObj(i -> Key.of("k" + i))
                         .filter(key -> cache.slotOf(key) == 0)
-                        .limit(HeadCache.KEYS_PER_SLOT_MAX + 1)
+                        .limit(HeadBucket.ENTRIES_MAX + 1)
                         .toList();
         long emptyBytes = cache.bytes();
         keys.forEach(key -> cache.update(key, head(key, 1, 1)));
@@ -67,9 +108,9 @@ final class HeadCacheTest {
 
     @Test
     void keepsAKeyThatIsReadWhileOthersPassThrough() {
-        cache.update(KEY, head(KEY, 1, 1));
+        cache.update(KEY, head(KEY, 1, 100));
         for (int i = 0; i < 1_000; i++) {
-            assertThat(cached(KEY)).isNotNull();
+            assertThat(cached(KEY)).isEqualTo(head(KEY, 1, 100));
             Key other = Key.of("k" + i);
             cache.update(other, head(other, 1, 1_000));
         }
@@ -86,12 +127,12 @@ final class HeadCacheTest {
     void readerCannotCacheAVersionThatWasReplacedMeanwhile() {
         int slot = cache.slotOf(KEY);
         for (int round = 0; round < 2; round++) { // from an unused slot, then from an emptied one
-            HeadCache.Entry seen = cache.entry(slot);
+            HeadBucket seen = cache.bucket(slot);
             cache.update(KEY, null);
             cache.fill(slot, seen, head(KEY, 1, 1));
             assertThat(cached(KEY)).isNull();
         }
-        cache.fill(slot, cache.entry(slot), head(KEY, 2, 1));
+        cache.fill(slot, cache.bucket(slot), head(KEY, 2, 1));
         assertThat(cached(KEY)).isEqualTo(head(KEY, 2, 1));
     }
 }
