@@ -13,6 +13,9 @@ public final class FieldEncoder {
     /** Room for the numbers after a large value, which would otherwise double the buffer. */
     private static final int SPARE_BYTES = 256;
 
+    /** Queues count only the size of a result, so it keeps at most this fraction more. */
+    private static final int UNUSED_DIVISOR = 16;
+
     private ByteBuffer target = ByteBuffer.allocate(SPARE_BYTES);
 
     public void oneByte(int number) {
@@ -79,7 +82,10 @@ public final class FieldEncoder {
         return target;
     }
 
+    /** Ends the encoding. The result keeps the buffer itself if that is nearly full. */
     public Bytes bytes() {
-        return Bytes.copyOf(target.flip());
+        return target.remaining() <= size() / UNUSED_DIVISOR
+                ? Bytes.owned(target.array()).slice(0, size())
+                : Bytes.copyOf(target.flip());
     }
 }
