@@ -84,6 +84,43 @@ final class RollingUpgradeIT {
                 });
     }
 
+    /** Only a member with an empty log imports a snapshot, so no upgraded member does. */
+    @Test
+    void newMemberImportsASnapshotOf050() throws Throwable {
+        runUnderLoad(
+                V0_5_0,
+                workload -> {
+                    awaitStoresOnDisk();
+                    workload.sendOtherCommands(0);
+                    long index = status(cluster.awaitLeader()).status().raftIndex();
+                    for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
+                        awaitLogCompactedBeyond(member, index);
+                    }
+                    joinByImport();
+                });
+    }
+
+    private void joinByImport() {
+        try (JoiningMember joiner = new JoiningMember("new", cluster.directory())) {
+            var _ = joiner.add(client, false);
+            joiner.start(cluster.initialCluster());
+            joiner.awaitServing();
+            assertThat(joiner.log()).contains("imported the snapshot");
+
+            long revision = cluster.client(0).put("joined", "v").header().revision();
+            joiner.awaitServing(); // Its linearizable read waits for that revision.
+            try (Client joined = Client.builder().endpoints(List.of(joiner.endpoint())).build()) {
+                assertThat(
+                                joined.withTimeout(Await.TIMEOUT)
+                                        .maintenance()
+                                        .hashKv(joiner.endpoint(), revision)
+                                        .value())
+                        .isEqualTo(
+                                client.maintenance().hashKv(cluster.endpoint(0), revision).value());
+            }
+        }
+    }
+
     @SuppressWarnings("SystemOut")
     private void runUnderLoad(PreviousRelease previous, ThrowingConsumer<UpgradeWorkload> steps)
             throws Throwable {
@@ -244,10 +281,14 @@ final class RollingUpgradeIT {
         int leader = cluster.awaitLeader(EndToEndCluster.others(member));
         long index = status(leader).status().raftIndex();
         for (int other : EndToEndCluster.others(member)) {
-            Await.sparingly(
-                    "m" + other + " compacts its log",
-                    () -> metric(other, "jangada_log_first_index") > index + 1);
+            awaitLogCompactedBeyond(other, index);
         }
+    }
+
+    private void awaitLogCompactedBeyond(int member, long index) {
+        Await.sparingly(
+                "m" + member + " compacts its log",
+                () -> metric(member, "jangada_log_first_index") > index + 1);
     }
 
     private void startNew(int member, String... flags) {
