@@ -33,6 +33,9 @@ record RocksDbReader(
      */
     private static final int BATCH_KEYS_MAX = 16;
 
+    /** JNI allocates an array slowly, so a scan copies keys and values up to this size twice. */
+    private static final int SCRATCH_BYTES = 512;
+
     private static final Semaphore BATCHES = new Semaphore(2);
 
     @Override
@@ -102,8 +105,14 @@ record RocksDbReader(
     private void scan(Table table, byte[] from, ReadOptions bounded, Visitor visitor)
             throws RocksDBException {
         try (RocksIterator records = database.db.newIterator(database.family(table), bounded)) {
+            byte[] scratch = new byte[SCRATCH_BYTES];
             for (records.seek(from); records.isValid(); records.next()) {
-                if (!visitor.visit(records.key(), records.value())) {
+                int size = records.key(scratch);
+                byte[] key = size <= SCRATCH_BYTES ? Arrays.copyOf(scratch, size) : records.key();
+                size = records.value(scratch);
+                byte[] value =
+                        size <= SCRATCH_BYTES ? Arrays.copyOf(scratch, size) : records.value();
+                if (!visitor.visit(key, value)) {
                     return;
                 }
                 if (database.isClosing()) {
