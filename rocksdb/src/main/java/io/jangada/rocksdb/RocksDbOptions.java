@@ -120,6 +120,11 @@ final class RocksDbOptions implements AutoCloseable {
             options.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(0.01);
             options.setMaxBytesForLevelBase(16L << 20).setTargetFileSizeBase(KEY_FILE_BYTES);
         }
+        if (table == Table.VALUES) {
+            // A lookup walks from a restart point, and each value on its way misses the CPU's
+            // cache.
+            format.setBlockRestartInterval(4);
+        }
         return options.setTableFormatConfig(format);
     }
 
