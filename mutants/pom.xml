@@ -12,10 +12,7 @@
   <name>Jangada mutants</name>
   <description>Checks that every mutant of sim/mutants is killed.</description>
   <properties>
-    <!-- Two seeds at a time, as in sim. -->
     <test.heap>2g</test.heap>
-    <!-- Each mutant loads the code anew, so optimizing it never pays. -->
-    <test.tier>1</test.tier>
     <!-- One test runs all mutants. -->
     <one.test.seconds.max>3600</one.test.seconds.max>
     <!-- This module has only tests, and javac would warn about the missing directory of main classes. -->
@@ -26,6 +23,13 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <argLine>${test.jvm} -Djdk.attach.allowAttachSelf=true -XX:+EnableDynamicAgentLoading</argLine>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -2,16 +2,21 @@ package io.jangada.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.jangada.sim.Main;
+import io.jangada.sim.mutants.Mutant;
+import io.jangada.sim.mutants.MutantCatalogue;
+import io.jangada.sim.mutants.MutantCompiler;
+import io.jangada.sim.mutants.MutantResult;
+import io.jangada.sim.mutants.MutantRunner;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Checks that each mutant is killed by its known seed, or else by one of 200 others, and that the
@@ -19,26 +24,35 @@ import java.nio.file.Path;
  */
 @Tag("long")
 final class KnownMutantsTest {
-    private static final String SEEDS = "200";
-    private static final String MINUTES = "10";
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final MutantRunner.SearchLimits LIMITS =
+            new MutantRunner.SearchLimits(1, 200, Duration.ofMinutes(10).toNanos(), true);
     private static final int MUTANTS_MIN = 50;
 
     @Test
     @SuppressWarnings("SystemOut")
-    void everyMutantIsKilledByItsExpectedInvariant() {
-        System.setProperty("jangada.root", Path.of("..").toAbsolutePath().normalize().toString());
-        PrintStream before = System.out;
-        ByteArrayOutputStream output = new ByteArrayOutputStream();
-        int status;
-        System.setOut(new PrintStream(output, true, UTF_8));
-        try {
-            status = Main.run("sim", "--mutants", "--seeds", SEEDS, "--minutes", MINUTES);
-        } finally {
-            System.setOut(before);
+    void everyMutantIsKilledByItsExpectedInvariant(@TempDir Path directory) throws Exception {
+        List<Mutant> all = MutantCatalogue.read(ROOT);
+        assertThat(all).hasSizeGreaterThan(MUTANTS_MIN);
+        String ids = System.getProperty("mutants.ids", ".*");
+        List<MutantResult> results;
+        try (var compiler = new MutantCompiler(ROOT, System.getProperty("java.class.path"))) {
+            results =
+                    new MutantRunner(compiler, LIMITS, System::nanoTime, System.out::println)
+                            .run(
+                                    all.stream().filter(each -> each.id().matches(ids)).toList(),
+                                    tasks -> tasks.stream().map(Supplier::get).toList(),
+                                    new RedefiningSwapper(InstrumentationAgent.load(directory)));
         }
-        String text = output.toString(UTF_8);
-        assertThat(status).as(text).isZero();
-        assertThat(text).as("killed by the expected invariant").doesNotContain(" unexpected");
-        assertThat(text.lines()).hasSizeGreaterThan(MUTANTS_MIN);
+        assertThat(results)
+                .isNotEmpty()
+                .filteredOn(result -> !result.isSuccess() || result.hasUnexpectedKiller())
+                .isEmpty();
+    }
+
+    @Test
+    void commandKillsMutantsInClassLoadersOfTheirOwn() {
+        System.setProperty("jangada.root", ROOT.toString());
+        assertThat(Main.run("sim", "--mutant", "M1,X1")).isZero();
     }
 }

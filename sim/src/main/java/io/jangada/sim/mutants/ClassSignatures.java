@@ -38,7 +38,8 @@ final class ClassSignatures {
         ToolProvider javap =
                 ToolProvider.findFirst("javap")
                         .orElseThrow(() -> new IOException("mutants need a JDK with javap"));
-        if (javap.run(out, out, "-package", "-constants", classFile) != 0) {
+        // Without a class path of its own, each call would index all jars of this JVM.
+        if (javap.run(out, out, "-cp", ".", "-package", "-constants", classFile) != 0) {
             throw new IOException("javap cannot read " + classFile + ": " + text);
         }
         return text.toString();

@@ -7,8 +7,11 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.URLClassLoader;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -95,9 +98,34 @@ public final class MutantRunner {
      */
     public List<MutantResult> run(List<Mutant> mutants, TaskRunner taskRunner)
             throws InterruptedException {
-        List<Supplier<MutantResult>> tasks = new ArrayList<>();
-        mutants.forEach(mutant -> tasks.add(() -> runMutant(mutant)));
-        List<MutantResult> rows = new ArrayList<>(taskRunner.runAll(tasks));
+        return run(mutants, taskRunner, MutantSwapper.NONE);
+    }
+
+    /**
+     * Like {@link #run(List, TaskRunner)}, but first tries to swap each mutant into the unmutated
+     * code. That code runs last, so anything that a swap leaves behind shows as a false alarm.
+     *
+     * @param taskRunner must be sequential if {@code swapper} swaps
+     */
+    public List<MutantResult> run(
+            List<Mutant> mutants, TaskRunner taskRunner, MutantSwapper swapper)
+            throws InterruptedException {
+        // Share one class loader, so that the JIT compiles the unmutated code only once.
+        try (URLClassLoader shared = compiler.loader(null)) {
+            List<Supplier<MutantResult>> tasks = new ArrayList<>();
+            mutants.forEach(mutant -> tasks.add(() -> runMutant(mutant, shared, swapper)));
+            List<MutantResult> rows = new ArrayList<>(taskRunner.runAll(tasks));
+            List<Supplier<MutantResult>> runs = new ArrayList<>();
+            controls(mutants, rows)
+                    .forEach((what, each) -> runs.add(() -> runUnmutated(shared, what, each)));
+            rows.addAll(taskRunner.runAll(runs));
+            return rows;
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private Map<String, Control> controls(List<Mutant> mutants, List<MutantResult> rows) {
         TreeMap<String, Control> controls = new TreeMap<>();
         for (int i = 0; i < rows.size(); i++) {
             Mutant mutant = mutants.get(i);
@@ -111,15 +139,7 @@ public final class MutantRunner {
                 }
             }
         }
-        // Share one class loader, so that the JIT compiles the unmutated code only once.
-        try (URLClassLoader loader = compiler.loader(null)) {
-            List<Supplier<MutantResult>> runs = new ArrayList<>();
-            controls.forEach((what, each) -> runs.add(() -> runUnmutated(loader, what, each)));
-            rows.addAll(taskRunner.runAll(runs));
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
-        return rows;
+        return controls;
     }
 
     private boolean diedOfKnownSeed(Mutant mutant, MutantResult row) {
@@ -151,18 +171,29 @@ public final class MutantRunner {
         return row;
     }
 
-    private MutantResult runMutant(Mutant mutant) {
-        MutantVerdict verdict = verdict(mutant);
+    private MutantResult runMutant(Mutant mutant, ClassLoader shared, MutantSwapper swapper) {
+        MutantVerdict verdict = verdict(mutant, shared, swapper);
         String expected = String.join(", ", mutant.killers());
         return report(new MutantResult(mutant.id(), mutant.title(), expected, verdict));
     }
 
-    private MutantVerdict verdict(Mutant mutant) {
+    private MutantVerdict verdict(Mutant mutant, ClassLoader shared, MutantSwapper swapper) {
         if (mutant.skipReason() != null) {
             return new MutantVerdict.Skipped(mutant.skipReason());
         }
-        try (URLClassLoader loader = compiler.loader(compiler.compile(mutant))) {
-            return runEngine(loader, mutant, knownSeeds(mutant), limits.seeds);
+        try {
+            Path classes = compiler.compile(mutant);
+            List<Long> known = knownSeeds(mutant);
+            Optional<MutantVerdict> swapped =
+                    swapper.runSwapped(
+                            shared, classes, () -> runEngine(shared, mutant, known, limits.seeds));
+            // A swap has no effect on constants, so only a kill is conclusive.
+            if (swapped.orElse(null) instanceof MutantVerdict.Killed killed) {
+                return killed;
+            }
+            try (URLClassLoader own = compiler.loader(classes)) {
+                return runEngine(own, mutant, known, limits.seeds);
+            }
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         } catch (InvalidMutantException invalid) {

@@ -16,7 +16,9 @@ import java.nio.file.Path;
 class MutantCompilerTest {
     @TempDir Path folder;
 
+    /** {@code KnownMutantsTest} compiles them too, but also runs them. */
     @Test
+    @Tag("slow")
     void everyMutantCompiles() throws IOException, InvalidMutantException {
         int checked = 0;
         try (MutantCompiler compiler =
