@@ -16,6 +16,8 @@
     <xlint>-Xlint:all,-processing,-classfile,-path</xlint>
     <!-- The adapters are tested sooner than the core modules, so these tests run with them. -->
     <skipTests>${skip.adapters}</skipTests>
+    <!-- The imported classes of all modules stay in memory. -->
+    <test.heap>2g</test.heap>
     <test.tier>1</test.tier>
   </properties>
   <dependencies>

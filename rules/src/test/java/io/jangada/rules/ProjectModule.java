@@ -6,8 +6,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The Maven modules and their allowed dependencies. A module may also use its transitive
@@ -34,6 +37,9 @@ enum ProjectModule {
 
     /** The core modules, on which safety depends. They must not use third-party code. */
     static final Set<ProjectModule> WITHOUT_DEPENDENCIES = EnumSet.of(RAFT, KV, NODE, DATABASE);
+
+    /** An import takes seconds, and most rules need one. */
+    private static final Map<List<Path>, JavaClasses> IMPORTED = new ConcurrentHashMap<>();
 
     private Set<ProjectModule> directDependencies() {
         return switch (this) {
@@ -73,15 +79,18 @@ enum ProjectModule {
     }
 
     JavaClasses classes() {
-        return new ClassFileImporter().importPath(classFolder());
+        return importOnce(List.of(classFolder()));
     }
 
     static JavaClasses everything() {
-        return new ClassFileImporter()
-                .importPaths(
-                        EnumSet.allOf(ProjectModule.class).stream()
-                                .map(ProjectModule::classFolder)
-                                .toList());
+        return importOnce(
+                EnumSet.allOf(ProjectModule.class).stream()
+                        .map(ProjectModule::classFolder)
+                        .toList());
+    }
+
+    private static JavaClasses importOnce(List<Path> folders) {
+        return IMPORTED.computeIfAbsent(folders, new ClassFileImporter()::importPaths);
     }
 
     /** Returns the root of the repository, searching upwards from the working directory. */
