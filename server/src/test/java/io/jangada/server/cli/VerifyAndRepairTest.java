@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,6 +34,8 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
 
 /** {@code verify} and {@code repair}, on the data of members that ran in this JVM. */
 @Tag("long")
@@ -124,10 +127,12 @@ final class VerifyAndRepairTest {
         Map<String, String> contents = new TreeMap<>();
         try (Stream<Path> files = Files.walk(data)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                byte[] hash =
-                        java.security.MessageDigest.getInstance("SHA-256")
-                                .digest(Files.readAllBytes(file));
-                contents.put(file + "", Arrays.toString(hash) + Files.getLastModifiedTime(file));
+                CRC32 checksum = new CRC32();
+                try (var in = new CheckedInputStream(Files.newInputStream(file), checksum)) {
+                    in.transferTo(OutputStream.nullOutputStream());
+                }
+                contents.put(
+                        file + "", checksum.getValue() + " " + Files.getLastModifiedTime(file));
             }
         }
         return contents;
