@@ -81,11 +81,17 @@
     <test.forks>1</test.forks>
     <it.forks>1</it.forks>
     <test.heap>1g</test.heap>
+    <!-- Where the reports of unit tests go, below each module's target. -->
+    <test.reports>surefire-reports</test.reports>
     <!-- The highest JIT tier of test JVMs: 4 for tests that run little code very often, 1 for those that run much code a few times. -->
     <test.tier>4</test.tier>
+    <!-- With its default inlining, C2 takes as much CPU as the tests. -->
+    <test.inlining>-XX:FreqInlineSize=100 -XX:InlineSmallCode=500</test.inlining>
+    <!-- ./check gives the core modules huge pages with this, where the system has them. -->
+    <test.pages/>
     <!-- The timeout of one test. JUnit interrupts a test that hangs and reports its stack trace. -->
     <one.test.seconds.max>600</one.test.seconds.max>
-    <test.jvm>-Djunit.jupiter.execution.timeout.default=${one.test.seconds.max} -Xmx${test.heap} -XX:TieredStopAtLevel=${test.tier} -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
+    <test.jvm>-Djunit.jupiter.execution.timeout.default=${one.test.seconds.max} -Xmx${test.heap} -XX:TieredStopAtLevel=${test.tier} ${test.inlining} ${test.pages} -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
     <!-- The timeout of all tests of one module, excluding end-to-end tests. -->
     <test.seconds.max>1800</test.seconds.max>
     <undocumented.packages>*.internal,*.internal.*,*.cli,*.cli.*</undocumented.packages>
@@ -193,6 +199,7 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <reportsDirectory>${project.build.directory}/${test.reports}</reportsDirectory>
             <forkCount>${test.forks}</forkCount>
             <!-- Kills a test JVM that hangs, and reports the test that was running. -->
             <forkedProcessTimeoutInSeconds>${test.seconds.max}</forkedProcessTimeoutInSeconds>
@@ -422,6 +429,15 @@
           <artifactId>google-java-format</artifactId>
           <version>${googlejavaformat.version}</version>
         </dependency>
+      </dependencies>
+    </profile>
+    <!-- `./check` fetches Error Prone in the same way. -->
+    <profile>
+      <id>linter</id>
+      <dependencies>
+        <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
+        <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></dependency>
+        <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
       </dependencies>
     </profile>
     <!-- `./jangada dist` lists the libraries of the packaged programs with this: mvn -Psbom cyclonedx:makeAggregateBom. -->

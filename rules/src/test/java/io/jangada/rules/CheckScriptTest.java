@@ -184,6 +184,26 @@ final class CheckScriptTest {
     }
 
     @Test
+    void longCoreTestsRunBesideEarlierPartsAndCountInTheirOwn() throws Exception {
+        sandbox.command("uname", "echo Darwin");
+        sandbox.command(
+                "mvn",
+                """
+                [[ $* == *reports=pending* ]] || exit 0
+                mkdir -p raft/target/pending
+                echo '<testsuite tests="3" failures="1">' >raft/target/pending/TEST-a.xml
+                """);
+        ScriptSandbox.script(
+                sandbox.write("dist/test/run", ""),
+                "until [[ -s raft/target/pending/TEST-a.xml ]]; do sleep 0.05; done");
+        assertFails(
+                sandbox.run("check", "--long"),
+                "== libraries: ok",
+                "== long: FAILED",
+                "\n2 passed, 1 failed");
+    }
+
+    @Test
     void distPartBuildsTheFormatsThatItHasToolsForAndReportsTheirTests() throws Exception {
         sandbox.command("uname", "echo Linux x86_64");
         sandbox.command("dpkg-deb", "");
@@ -211,6 +231,7 @@ final class CheckScriptTest {
         for (String side : List.of("skip.cores", "skip.adapters")) {
             sandbox.command("mvn", "[[ $* != *" + side + "* ]] || { echo crashed; exit 1; }");
             assertFails(sandbox.run("check", "--only", "slow"), "crashed", "FAILED: slow");
+            assertFails(sandbox.run("check", "--only", "long"), "crashed", "FAILED: long");
         }
     }
 
@@ -263,12 +284,16 @@ final class CheckScriptTest {
                 "mvn",
                 "sleep 0.05; d=raft/target/surefire-reports; mkdir -p $d; cp '%s' $d/TEST-a.xml"
                         .formatted(report));
-        assertThat(sandbox.run("check", "--only", "slow").out())
+        assertThat(
+                        sandbox.run("check", "--only", "slow")
+                                .out()
+                                .replaceAll("(slow|total) \\d+", "$1 N"))
                 .endsWith(
                         """
                         == failed tests (their output is in */target/*-reports):
                         a.LogTest.truncates: AssertionError expected 3
                             at a.LogTest.truncates(LogTest.java:42)
+                        == seconds: slow N, total N
                         FAILED: slow
                         1 passed, 1 failed, 0 skipped
                         """);

@@ -21,6 +21,7 @@ import java.util.Objects;
 @Tag("long")
 final class SeedRunnerTest {
     private static final long SHORT = 20_000_000_000L;
+    private static final int FAMILY_SEEDS_MIN = Integer.getInteger("jangada.familySeeds", 3);
 
     private static World.Run run(Family family, long seed) {
         RunPlan plan = SeedSelection.of(family).plans(seed).getFirst();
@@ -47,7 +48,7 @@ final class SeedRunnerTest {
     @EnumSource
     void clusterSurvivesEveryFamilyWhoseFaultsTakeEffect(Family family) {
         long happened = 0;
-        for (long seed = 7; seed <= 9; seed++) {
+        for (long seed = 7; seed < 7 + FAMILY_SEEDS_MIN || (happened == 0 && seed <= 9); seed++) {
             World.Run run = run(family, seed);
             assertThat(run.violation()).as("seed %d", seed).isNull();
             assertThat(run.events()).isGreaterThan(1000);
