@@ -15,8 +15,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /**
- * The gRPC marshaller for frame batches. It writes straight into gRPC's buffers: the length is
- * known in advance, and the bytes pass through one small chunk that stays in the CPU cache.
+ * The gRPC marshaller for frame batches. The length is known in advance, so a batch is written
+ * straight into a socket's buffer, or to gRPC through one small chunk that stays in the CPU cache.
  */
 enum FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBatch> {
     INSTANCE;
@@ -33,11 +33,14 @@ enum FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBatch> {
     }
 
     /**
-     * Only copies the bytes. {@link FrameReader} validates them later, where an error can close the
+     * Only takes the bytes. {@link FrameReader} validates them later, where an error can close the
      * stream.
      */
     @Override
     public FrameBatch parse(InputStream stream) {
+        if (stream instanceof ReceivedMessage message) {
+            return new FrameBatch.Incoming(message.bytes());
+        }
         try {
             byte[] bytes = new byte[stream instanceof KnownLength ? stream.available() : 0];
             int length = stream.readNBytes(bytes, 0, bytes.length);
@@ -50,7 +53,7 @@ enum FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBatch> {
 
     /** A stream that serializes a batch while gRPC drains it. */
     private static final class BatchInputStream extends InputStream
-            implements KnownLength, Drainable {
+            implements WritableMessage, Drainable {
         private final FrameBatch.Outgoing batch;
         private boolean drained;
 
@@ -66,16 +69,15 @@ enum FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBatch> {
         @Override
         public int drainTo(OutputStream target) throws IOException {
             int bytes = available();
-            drained = true;
             ChunkedWriter writer = new ChunkedWriter(target, Math.min(bytes, CHUNK_BYTES));
-            writer.reserve(PeerProtocol.BATCH_HEADER_BYTES)
-                    .put((byte) PeerProtocol.PROTOCOL_VERSION)
-                    .putLong(batch.from().value());
-            for (EncodedFrame encoded : batch.frames()) {
-                write(encoded, writer);
-            }
+            write(writer);
             writer.flush();
             return bytes;
+        }
+
+        @Override
+        public void writeTo(ByteBuffer target) throws IOException {
+            write(new BufferWriter(target));
         }
 
         /** Never called: gRPC uses {@code drainTo} when compression is off. */
@@ -90,7 +92,17 @@ enum FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBatch> {
             return read();
         }
 
-        private static void write(EncodedFrame encoded, ChunkedWriter writer) throws IOException {
+        private void write(BatchWriter writer) throws IOException {
+            drained = true;
+            writer.reserve(PeerProtocol.BATCH_HEADER_BYTES)
+                    .put((byte) PeerProtocol.PROTOCOL_VERSION)
+                    .putLong(batch.from().value());
+            for (EncodedFrame encoded : batch.frames()) {
+                write(encoded, writer);
+            }
+        }
+
+        private static void write(EncodedFrame encoded, BatchWriter writer) throws IOException {
             writer.reserve(PeerProtocol.FRAME_HEADER_BYTES)
                     .putInt((int) encoded.bytes() - 4)
                     .putLong(encoded.frame().group())
@@ -103,8 +115,28 @@ enum FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBatch> {
         }
     }
 
+    private sealed interface BatchWriter {
+        /** Returns a buffer with room for a small header of {@code bytes}. */
+        ByteBuffer reserve(int bytes) throws IOException;
+
+        void put(Bytes bytes) throws IOException;
+    }
+
+    /** Writes to a buffer that has room for the whole batch. */
+    private record BufferWriter(ByteBuffer target) implements BatchWriter {
+        @Override
+        public ByteBuffer reserve(int bytes) {
+            return target;
+        }
+
+        @Override
+        public void put(Bytes bytes) {
+            bytes.writeTo(target);
+        }
+    }
+
     /** Buffers small writes in a fixed chunk. */
-    private static final class ChunkedWriter {
+    private static final class ChunkedWriter implements BatchWriter {
         private final OutputStream target;
         private final byte[] array;
         private final ByteBuffer chunk;
@@ -115,18 +147,16 @@ enum FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBatch> {
             this.chunk = ByteBuffer.wrap(array);
         }
 
-        /**
-         * Returns the chunk, flushed if it has fewer than {@code bytes} remaining. Use it only for
-         * small headers.
-         */
-        ByteBuffer reserve(int bytes) throws IOException {
+        @Override
+        public ByteBuffer reserve(int bytes) throws IOException {
             if (chunk.remaining() < bytes) {
                 flush();
             }
             return chunk;
         }
 
-        void put(Bytes bytes) throws IOException {
+        @Override
+        public void put(Bytes bytes) throws IOException {
             Bytes rest = bytes;
             while (rest.size() > chunk.remaining()) {
                 int fits = chunk.remaining();
