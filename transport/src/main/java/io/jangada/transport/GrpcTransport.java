@@ -1,7 +1,6 @@
 package io.jangada.transport;
 
 import io.grpc.Server;
-import io.grpc.ServerBuilder;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
 import io.jangada.node.boot.BootGuard;
@@ -20,7 +19,6 @@ import io.jangada.transport.internal.handshake.PeerDirectory;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.GrpcVersions;
-import io.jangada.transport.internal.socket.RaftLoopSockets;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 import io.jangada.transport.internal.socket.TransportHost;
 
@@ -160,14 +158,8 @@ public final class GrpcTransport implements Transport {
             // This channel never connects. It shows here, and not later on an event loop, whether
             // gRPC's client side links.
             Address own = settings.listen().getFirst();
-            GrpcSockets.peerChannelBuilder(settings, own, sockets, loops.handshake())
-                    .build()
-                    .shutdownNow();
-            ServerBuilder<?> builder = GrpcSockets.serverBuilder(settings, sockets);
-            if (own.tls() && sockets instanceof RaftLoopSockets shared) {
-                shared.offloadTlsHandshakes(builder);
-            }
-            return builder.addService(inbound.definition()).build().start();
+            GrpcSockets.newPeerChannel(settings, own, sockets, loops.handshake()).shutdownNow();
+            return GrpcSockets.newServer(settings, sockets, inbound.definition()).start();
         } catch (IOException failure) {
             throw new UncheckedIOException(
                     "cannot listen for peers on " + settings.listen(), failure);

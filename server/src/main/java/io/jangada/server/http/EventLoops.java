@@ -1,15 +1,20 @@
 package io.jangada.server.http;
 
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
 
@@ -40,14 +45,23 @@ public final class EventLoops {
         return CONNECTIONS;
     }
 
-    private static EventLoopGroup newGroup(int threads, String name) {
+    /** Returns new loops, on daemon threads, for the channels that this class creates. */
+    public static EventLoopGroup newGroup(int threads, String name) {
         return new MultiThreadIoEventLoopGroup(
                 threads,
                 new DefaultThreadFactory(name, true),
                 EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     }
 
-    static ServerChannel newServerChannel(SocketAddress address) {
+    /** Returns a channel that can connect to {@code address}. */
+    public static Channel newChannel(SocketAddress address) {
+        if (address instanceof UnixDomainSocketAddress) {
+            return EPOLL ? new EpollDomainSocketChannel() : new NioDomainSocketChannel();
+        }
+        return EPOLL ? new EpollSocketChannel() : new NioSocketChannel();
+    }
+
+    public static ServerChannel newServerChannel(SocketAddress address) {
         if (address instanceof UnixDomainSocketAddress) {
             return EPOLL
                     ? new EpollServerDomainSocketChannel()
@@ -56,8 +70,8 @@ public final class EventLoops {
         return EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
     }
 
-    /** Converts an address to the type that {@link #newServerChannel} can bind. */
-    static SocketAddress bindAddress(SocketAddress address) {
+    /** Converts an address to the type that these channels take. */
+    public static SocketAddress bindAddress(SocketAddress address) {
         return EPOLL && address instanceof UnixDomainSocketAddress unix
                 ? new DomainSocketAddress(unix.getPath().toString())
                 : address;

@@ -5,15 +5,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http2.DefaultHttp2Connection;
-import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
-import io.netty.handler.codec.http2.DefaultHttp2ConnectionEncoder;
-import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
-import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Connection;
-import io.netty.handler.codec.http2.Http2ConnectionDecoder;
-import io.netty.handler.codec.http2.Http2ConnectionEncoder;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2EventAdapter;
@@ -22,7 +15,6 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 
@@ -57,14 +49,12 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     private final List<Http2Stream> refusedStreams = new ArrayList<>();
 
     private Http2Handler(
-            Http2ConnectionDecoder decoder,
-            Http2ConnectionEncoder encoder,
+            Http2Codec codec,
             Http2Settings settings,
-            FrameBatcher batcher,
             ClientConnection client,
             ConnectionSteering steering) {
-        super(decoder, encoder, settings);
-        this.batcher = batcher;
+        super(codec.decoder(), codec.encoder(), settings);
+        this.batcher = codec.batcher;
         this.steering = steering;
         this.client = client;
         this.readGate = new ReadGate(client.meter);
@@ -72,7 +62,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
         gracefulShutdownTimeoutMillis(Http2CodecUtil.DEFAULT_GRACEFUL_SHUTDOWN_TIMEOUT_MILLIS);
         this.exchangeKey = connection().newKey();
         StreamListener listener = new StreamListener();
-        decoder.frameListener(listener);
+        decoder().frameListener(listener);
         connection().addListener(listener);
     }
 
@@ -89,33 +79,13 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
                         http2);
     }
 
-    /** Netty's builder would add its own flood limits, which ordinary clients of etcd exceed. */
     private static Http2Handler create(ClientConnection client, HttpServer.Settings settings) {
-        Http2Connection streams = new DefaultHttp2Connection(true);
-        // Clients of etcd set no priorities, and Netty's default keeps a tree of them.
-        streams.remote()
-                .flowController(
-                        new DefaultHttp2RemoteFlowController(
-                                streams, new UniformStreamByteDistributor(streams)));
-        streams.local()
-                .flowController(
-                        new DefaultHttp2LocalFlowController(
-                                streams,
-                                DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO,
-                                /* autoRefillConnectionWindow= */ true));
-        streams.remote().maxActiveStreams(Math.clamp(settings.streamsMax(), 0, Integer.MAX_VALUE));
-        FrameBatcher batcher = new FrameBatcher();
-        Http2ConnectionEncoder encoder =
-                new DefaultHttp2ConnectionEncoder(streams, batcher.writer());
         return new Http2Handler(
-                new DefaultHttp2ConnectionDecoder(
-                        streams, encoder, ConnectionLimits.newHttp2Reader()),
-                encoder,
+                Http2Codec.forServer(settings.streamsMax()),
                 new Http2Settings()
                         .initialWindowSize(STREAM_WINDOW_BYTES)
                         .maxConcurrentStreams(settings.streamsMax())
                         .maxHeaderListSize(ConnectionLimits.HEADER_BYTES_MAX),
-                batcher,
                 client,
                 settings.steering());
     }

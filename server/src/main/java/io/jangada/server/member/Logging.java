@@ -41,9 +41,6 @@ public final class Logging extends ContextAwareBase implements Configurator {
     /** The parent of all Jangada loggers. */
     static final String JANGADA_LOGGER = "io.jangada";
 
-    /** Reports, at level INFO, connections to the peer port that do not speak gRPC. */
-    private static final String PEER_CONNECTIONS = "io.grpc.netty.NettyServerTransport.connections";
-
     private static final int HELD_EVENTS_MAX = 1024;
     private static final Queue<ILoggingEvent> HELD = new ArrayBlockingQueue<>(HELD_EVENTS_MAX);
 
@@ -63,7 +60,6 @@ public final class Logging extends ContextAwareBase implements Configurator {
     private static void setLevels(LoggerContext logging, Level own) {
         logging.getLogger(JANGADA_LOGGER).setLevel(own);
         logging.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(atLeast(Level.WARN, own));
-        logging.getLogger(PEER_CONNECTIONS).setLevel(atLeast(Level.INFO, own));
     }
 
     private static Level atLeast(Level floor, Level level) {
@@ -73,7 +69,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     private static final class Router extends UnsynchronizedAppenderBase<ILoggingEvent> {
         @Override
         protected void append(ILoggingEvent event) {
-            if (!isClientTlsError(event) && !isUnresolvedPeer(event)) {
+            if (!isClientTlsError(event)) {
                 destination.accept(event);
             }
         }
@@ -84,12 +80,6 @@ public final class Logging extends ContextAwareBase implements Configurator {
             return cause != null
                     && error.getClassName().equals(DecoderException.class.getName())
                     && cause.getClassName().startsWith("javax.net.ssl.");
-        }
-
-        /** gRPC warns at every attempt; the transport reports it once, with the peer's id. */
-        private static boolean isUnresolvedPeer(ILoggingEvent event) {
-            return event.getLoggerName().startsWith("io.grpc.")
-                    && String.valueOf(event.getMessage()).contains("Failed to resolve name");
         }
     }
 

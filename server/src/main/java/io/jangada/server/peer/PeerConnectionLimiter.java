@@ -8,8 +8,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Closes inbound peer connections beyond a limit that all listen addresses share. gRPC would accept
- * any number, and they could use up the file descriptors that the write-ahead log needs.
+ * Closes inbound peer connections beyond a limit that all listen addresses share. They could
+ * otherwise use up the file descriptors that the write-ahead log needs.
  */
 @Sharable
 final class PeerConnectionLimiter extends ChannelInboundHandlerAdapter {

@@ -1,32 +1,21 @@
 package io.jangada.server.peer;
 
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.Grpc;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor.MethodType;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.jangada.server.memory.Reservation;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
-import org.jspecify.annotations.Nullable;
-
-import java.net.SocketAddress;
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 
 /**
- * Bounds the memory of the TCP connections to the peer port on which no hello has been accepted.
- * gRPC does not tell what it buffers, so all that such a connection has sent counts. The oldest
- * makes room for a new one, and the account never refuses the charge, so that neither idle
- * connections nor clients can keep a member out. Thread-safe.
+ * Bounds the memory of the connections to the peer port on which no hello has been accepted. Netty
+ * does not tell what it buffers, so all that such a connection has sent counts. The oldest makes
+ * room for a new one, and the account never refuses the charge, so that neither idle connections
+ * nor clients can keep a member out. Thread-safe.
  */
-final class UnverifiedConnections implements ServerInterceptor {
+final class UnverifiedConnections {
     /** The state of TLS, HTTP/2 and gRPC. */
     static final int IDLE_BYTES = 32 << 10;
 
@@ -35,67 +24,35 @@ final class UnverifiedConnections implements ServerInterceptor {
 
     private static final int PARSED_BYTES_PER_BYTE = 3;
 
-    private record Ends(@Nullable SocketAddress local, @Nullable SocketAddress remote) {}
+    /** A larger read buffer is cut to its content before it is charged. */
+    private static final int READ_BUFFER_BYTES_MAX = 64 << 10;
 
     private final Reservation memory;
     private final long bytesMax;
 
     /** Guarded by this, oldest first. */
-    private final SequencedMap<Ends, Connection> connections = new LinkedHashMap<>();
+    private final SequencedSet<Connection> connections = new LinkedHashSet<>();
 
     UnverifiedConnections(Reservation memory, long bytesMax) {
         this.memory = memory;
         this.bytesMax = bytesMax;
     }
 
-    /** Returns a handler for a listening channel that tracks each of its connections. */
-    ChannelHandler newInstaller() {
-        return new ChannelInboundHandlerAdapter() {
-            @Override
-            public void channelRead(ChannelHandlerContext context, Object accepted) {
-                Channel channel = (Channel) accepted;
-                channel.pipeline().addFirst(new Connection(channel));
-                context.fireChannelRead(accepted);
-            }
+    /**
+     * Starts to charge a new connection. The result marks it as verified, and must run on its event
+     * loop.
+     */
+    Runnable track(Channel channel) {
+        Connection connection = new Connection(channel);
+        channel.pipeline().addFirst(connection);
+        return () -> {
+            connection.verified = true;
+            release(connection);
         };
     }
 
-    /** The transport accepts a hello by sending the headers of its only streaming method. */
-    @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (call.getMethodDescriptor().getType() != MethodType.BIDI_STREAMING) {
-            return next.startCall(call, headers);
-        }
-        Ends ends =
-                new Ends(
-                        call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
-                        call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
-        return next.startCall(
-                new SimpleForwardingServerCall<>(call) {
-                    @Override
-                    public void sendHeaders(Metadata response) {
-                        markVerified(ends);
-                        super.sendHeaders(response);
-                    }
-                },
-                headers);
-    }
-
-    private synchronized void markVerified(Ends ends) {
-        Connection connection = connections.get(ends);
-        if (connection != null) {
-            connection.verified = true;
-            release(connection);
-        }
-    }
-
     private synchronized void add(Connection connection) {
-        Connection stale = connections.get(connection.ends);
-        if (stale != null) {
-            evict(stale);
-        }
-        connections.put(connection.ends, connection);
+        connections.add(connection);
         charge(connection, IDLE_BYTES);
     }
 
@@ -105,7 +62,7 @@ final class UnverifiedConnections implements ServerInterceptor {
             evict(connection);
         }
         while (!connection.released && memory.bytes() + bytes > bytesMax) {
-            evict(connections.sequencedValues().getFirst());
+            evict(connections.getFirst());
         }
         if (!connection.released) {
             connection.bytes += bytes;
@@ -116,15 +73,11 @@ final class UnverifiedConnections implements ServerInterceptor {
 
     private void evict(Connection connection) {
         release(connection);
-        // From here the close bypasses gRPC's handler, which would wait for the open calls.
-        ChannelHandlerContext context = connection.channel.pipeline().context(connection);
-        if (context != null) {
-            var _ = context.close();
-        }
+        PeerErrorHandler.closeSocket(connection.channel);
     }
 
     private synchronized void release(Connection connection) {
-        if (connections.remove(connection.ends, connection)) {
+        if (connections.remove(connection)) {
             connection.released = true;
             memory.forceResize(memory.bytes() - connection.bytes);
         }
@@ -132,8 +85,7 @@ final class UnverifiedConnections implements ServerInterceptor {
 
     private final class Connection extends ChannelInboundHandlerAdapter {
         final Channel channel;
-        final Ends ends;
-        volatile boolean verified;
+        boolean verified;
 
         // Guarded by the enclosing object.
         long bytes;
@@ -141,7 +93,6 @@ final class UnverifiedConnections implements ServerInterceptor {
 
         Connection(Channel channel) {
             this.channel = channel;
-            this.ends = new Ends(channel.localAddress(), channel.remoteAddress());
         }
 
         @Override
@@ -153,6 +104,9 @@ final class UnverifiedConnections implements ServerInterceptor {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf read = (ByteBuf) message;
+            if (!verified && read.capacity() > READ_BUFFER_BYTES_MAX) {
+                read.capacity(read.writerIndex());
+            }
             if (verified
                     || charge(
                             this,

@@ -3,6 +3,7 @@ package io.jangada.server.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
 import io.jangada.raft.ServerId;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
@@ -32,9 +33,11 @@ import java.util.concurrent.ScheduledExecutorService;
 /** The tests of whole members cover TLS, Unix domain sockets and joining on these sockets. */
 final class NettyPeerSocketsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final ServerServiceDefinition NO_METHODS =
+            ServerServiceDefinition.builder("peer").build();
 
     private final MemoryAccount memory = new MemoryAccount(16 << 20, "", System::nanoTime);
-    private final PeerSockets sockets = new NettyPeerSockets(new PeerEndpoints(1, memory));
+    private final NettyPeerSockets sockets = new NettyPeerSockets(new PeerEndpoints(1, memory));
 
     @AfterEach
     void shutDown() {
@@ -42,10 +45,10 @@ final class NettyPeerSocketsTest {
     }
 
     @Test
-    void hasOwnThreadForEachConnectionType() throws Exception {
+    void hasOwnThreadForEachLoop() throws Exception {
         Set<Thread> threads = new HashSet<>();
         for (int i = 0; i < PeerSockets.EVENT_LOOP_COUNT; i++) {
-            ScheduledExecutorService loop = sockets.nextEventLoop();
+            ScheduledExecutorService loop = i == 0 ? sockets.raftLoop() : sockets.nextEventLoop();
             assertThat(sockets.isInEventLoop(loop)).isFalse();
             assertThat(loop.submit(() -> sockets.isInEventLoop(loop)).get()).isTrue();
             threads.add(loop.submit(Thread::currentThread).get());
@@ -65,7 +68,7 @@ final class NettyPeerSocketsTest {
         TransportSettings settings =
                 new TransportSettings(
                         new ServerId(1), List.of(any), new TreeMap<>(), 1, 1, "a=1", limits);
-        Server server = sockets.newServerBuilder(settings).build().start();
+        Server server = sockets.newServer(settings, NO_METHODS).start();
         Set<Socket> open = new HashSet<>();
         try {
             for (int i = 0; i < max; i++) {
@@ -93,7 +96,7 @@ final class NettyPeerSocketsTest {
                         1,
                         "a=1",
                         TransportLimits.DEFAULT);
-        Server server = sockets.newServerBuilder(settings).build().start();
+        Server server = sockets.newServer(settings, NO_METHODS).start();
         try {
             try (Reservation all = memory.newClient().newReservation(MemoryKind.CONNECTIONS)) {
                 all.forceResize(memory.totalBytes());
@@ -119,9 +122,9 @@ final class NettyPeerSocketsTest {
                         1,
                         "a=1",
                         TransportLimits.DEFAULT);
-        Server server = sockets.newServerBuilder(settings).build().start();
+        Server server = sockets.newServer(settings, NO_METHODS).start();
         StringBuilder flood = new StringBuilder("000000040000000000"); // SETTINGS
-        for (int i = 0; i < 3 * NettyPeerSockets.RESETS_MAX; i++) {
+        for (int i = 0; i < 3 * PeerServerHandler.RESETS_MAX; i++) {
             flood.append("0000030104%08x838684".formatted(2 * i + 1)); // HEADERS
             flood.append("0000040300%08x00000008".formatted(2 * i + 1)); // RST_STREAM
         }

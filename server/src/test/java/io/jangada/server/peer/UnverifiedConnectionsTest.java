@@ -89,12 +89,7 @@ final class UnverifiedConnectionsTest {
                         .addMethod(LOOKUP, (call, _) -> echo(call))
                         .addMethod(FRAMES, (call, _) -> echo(call))
                         .build();
-        server =
-                sockets.newServerBuilder(settings)
-                        .directExecutor()
-                        .addService(service)
-                        .build()
-                        .start();
+        server = sockets.newServer(settings, service).start();
         channel =
                 NettyChannelBuilder.forAddress(server.getListenSockets().getFirst())
                         .usePlaintext()

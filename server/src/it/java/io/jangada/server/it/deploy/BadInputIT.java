@@ -206,8 +206,8 @@ final class BadInputIT {
                 () ->
                         logged(
                                 0,
-                                ".*: Transport failed: .*client preface string missing or"
-                                        + " corrupt.*"));
+                                ".*: closed the peer connection from .*client"
+                                        + " preface string missing or corrupt.*"));
     }
 
     private static boolean logged(int member, String line) {

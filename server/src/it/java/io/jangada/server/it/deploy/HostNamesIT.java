@@ -91,16 +91,18 @@ final class HostNamesIT {
                     .doesNotContain("Exception", "io.grpc");
             assertThat(second.log()).doesNotContain("Unknown channel option");
         }
-        assertLoadedOneNetty(0);
-        assertLoadedOneNetty(1);
+        assertLoadedOneHttp2Path(0);
+        assertLoadedOneHttp2Path(1);
     }
 
     /** These members have used TLS and both directions of the peer transport. */
-    private void assertLoadedOneNetty(int index) throws IOException {
+    private void assertLoadedOneHttp2Path(int index) throws IOException {
         List<String> classes = Files.readAllLines(folder.resolve("classes" + index));
-        assertThat(classes.stream().filter(line -> line.contains(" io.grpc.netty.")))
-                .isNotEmpty()
-                .noneMatch(line -> line.contains(" io.grpc.netty.shaded."));
+        assertThat(classes).anyMatch(line -> line.contains(" io.netty.handler.codec.http2."));
+        assertThat(
+                        classes.stream()
+                                .filter(line -> line.matches(".* io.grpc.(netty|internal)\\..*")))
+                .isEmpty();
     }
 
     private TestProcess member(int index, String clientUrl) {

@@ -476,8 +476,7 @@ public final class OutboundConnection {
         Attempt(Address address) {
             this.address = address;
             this.channel =
-                    GrpcSockets.peerChannelBuilder(settings, address, loops.sockets(), socketLoop)
-                            .build();
+                    GrpcSockets.newPeerChannel(settings, address, loops.sockets(), socketLoop);
             this.call = channel.newCall(PeerProtocol.FRAMES, CallOptions.DEFAULT);
         }
 

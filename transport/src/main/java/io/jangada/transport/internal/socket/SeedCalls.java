@@ -107,10 +107,7 @@ public final class SeedCalls implements AutoCloseable {
     }
 
     private ManagedChannel connect(Address address, @Nullable PeerTls tls, Duration timeout) {
-        channels.add(
-                GrpcSockets.channelBuilder(address, tls, timeout, sockets, sockets.nextEventLoop())
-                        .directExecutor()
-                        .build());
+        channels.add(GrpcSockets.newSeedChannel(address, tls, timeout, sockets));
         return channels.getLast();
     }
 

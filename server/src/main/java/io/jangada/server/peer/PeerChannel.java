@@ -1,0 +1,258 @@
+package io.jangada.server.peer;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.jangada.server.http.EventLoops;
+import io.jangada.transport.Address;
+import io.jangada.transport.internal.socket.GrpcSockets;
+import io.jangada.transport.internal.socket.HostResolver;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import io.netty.channel.EventLoop;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.SequencedSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * One connection to a peer, and the calls that wait for a stream on it. It connects at its first
+ * call, trying the host's addresses in turn, and terminates when that connection ends. Its public
+ * methods may be called on any thread; its state belongs to its event loop.
+ */
+final class PeerChannel extends ManagedChannel {
+    static final int WAITING_CALLS_MAX = 10_000;
+
+    /** Creating a handler checks the certificate files, so it runs on {@code executor}. */
+    record TlsSetup(Supplier<SslHandler> newHandler, Executor executor) {}
+
+    final ConnectionExecutor executor;
+
+    private final Address address;
+    private final String authority;
+    private final @Nullable TlsSetup tls;
+    private final Duration connectTimeout;
+    private final int responseBytesMax;
+    private final EventLoop loop;
+    private final SequencedSet<PeerClientCall<?, ?>> waiting = new LinkedHashSet<>();
+    private final Queue<SocketAddress> untried = new ArrayDeque<>();
+    private final CountDownLatch terminated = new CountDownLatch(1);
+
+    private @Nullable PeerClientHandler handler;
+    private boolean started;
+    private boolean connected;
+
+    /** Why no call can start any more; null while calls can. */
+    private @Nullable Status failure;
+
+    private volatile boolean shutdown;
+
+    PeerChannel(
+            Address address,
+            @Nullable TlsSetup tls,
+            Duration connectTimeout,
+            int responseBytesMax,
+            EventLoop loop) {
+        this.address = address;
+        this.authority = HostResolver.authority(address);
+        this.tls = tls;
+        this.connectTimeout = connectTimeout;
+        this.responseBytesMax = responseBytesMax;
+        this.loop = loop;
+        this.executor = new ConnectionExecutor(() -> loop);
+    }
+
+    @Override
+    public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
+        return new PeerClientCall<>(this, method, options);
+    }
+
+    @Override
+    public String authority() {
+        return authority;
+    }
+
+    void enqueue(PeerClientCall<?, ?> call) {
+        if (failure != null) {
+            call.onFailure(failure);
+        } else if (waiting.size() == WAITING_CALLS_MAX) {
+            call.onFailure(
+                    Status.RESOURCE_EXHAUSTED.withDescription(
+                            WAITING_CALLS_MAX + " calls are waiting for the peer"));
+        } else {
+            waiting.add(call);
+            if (!started) {
+                started = true;
+                var _ =
+                        HostLookup.resolve(address)
+                                .thenAccept(all -> executor.execute(() -> connect(all)));
+            }
+            openWaitingCalls();
+        }
+    }
+
+    void dequeue(PeerClientCall<?, ?> call) {
+        waiting.remove(call);
+    }
+
+    void openWaitingCalls() {
+        while (connected && handler != null && handler.canOpenStream() && !waiting.isEmpty()) {
+            waiting.removeFirst().open(handler, tls != null, responseBytesMax);
+        }
+    }
+
+    private void connect(List<SocketAddress> all) {
+        untried.addAll(all);
+        onDisconnected(
+                Status.UNAVAILABLE.withDescription(HostResolver.describeUnknownHost(address)));
+    }
+
+    private void connectWithTls(SocketAddress remote, TlsSetup setup) {
+        setup.executor()
+                .execute(() -> {
+                    try {
+                        SslHandler created = setup.newHandler().get();
+                        executor.execute(() -> connectTo(remote, created));
+                    } catch (RuntimeException failed) {
+                        executor.execute(() -> onDisconnected(PeerErrorHandler.toStatus(failed)));
+                    }
+                });
+    }
+
+    private void connectTo(SocketAddress remote, @Nullable SslHandler encryption) {
+        Channel socket = failure == null ? openSocket(remote) : null;
+        if (socket == null) {
+            if (encryption != null) {
+                ReferenceCountUtil.release(encryption.engine());
+            }
+            return;
+        }
+        if (encryption != null) {
+            socket.pipeline().addLast(encryption);
+        }
+        PeerClientHandler next = new PeerClientHandler(socket, this);
+        handler = next;
+        socket.pipeline().addLast(next);
+        var _ =
+                loop.register(socket)
+                        .addListener(registered -> {
+                            if (!registered.isSuccess()) {
+                                onDisconnected(PeerErrorHandler.toStatus(registered.cause()));
+                                return;
+                            }
+                            var _ =
+                                    socket.connect(EventLoops.bindAddress(remote))
+                                            .addListener(result -> {
+                                                if (!result.isSuccess()) {
+                                                    next.recordFailure(
+                                                            PeerErrorHandler.toStatus(
+                                                                    result.cause()));
+                                                    PeerErrorHandler.closeSocket(socket);
+                                                }
+                                            });
+                        });
+    }
+
+    private @Nullable Channel openSocket(SocketAddress remote) {
+        try {
+            Channel socket = EventLoops.newChannel(remote);
+            configure(socket);
+            return socket;
+        } catch (ChannelException noDescriptor) {
+            onDisconnected(PeerErrorHandler.toStatus(noDescriptor));
+            return null;
+        }
+    }
+
+    private void configure(Channel socket) {
+        socket.config().setConnectTimeoutMillis(Math.toIntExact(connectTimeout.toMillis()));
+        if (socket instanceof EpollSocketChannel tcp) {
+            try {
+                tcp.config()
+                        .setTcpUserTimeout(
+                                (int) TimeUnit.SECONDS.toMillis(GrpcSockets.PING_TIMEOUT_SECONDS));
+            } catch (ChannelException _) {
+                // Some sandboxes lack the option. The keep-alive ping then finds a dead peer.
+            }
+        }
+    }
+
+    void onConnected() {
+        connected = true;
+        untried.clear();
+        openWaitingCalls();
+    }
+
+    /** Tries the next address, or else fails the waiting calls with {@code reason}. */
+    void onDisconnected(Status reason) {
+        handler = null;
+        if (failure != null || untried.isEmpty()) {
+            failWaitingCalls(reason);
+            executor.executeLater(terminated::countDown); // after the calls' listeners
+        } else if (tls == null) {
+            connectTo(untried.remove(), null);
+        } else {
+            connectWithTls(untried.remove(), tls);
+        }
+    }
+
+    private void failWaitingCalls(Status reason) {
+        failure = reason;
+        while (!waiting.isEmpty()) {
+            waiting.removeFirst().onFailure(reason);
+        }
+    }
+
+    /** Does not wait for the calls either, because a stream of frames never ends by itself. */
+    @Override
+    public ManagedChannel shutdown() {
+        return shutdownNow();
+    }
+
+    @Override
+    public ManagedChannel shutdownNow() {
+        shutdown = true;
+        executor.execute(() -> {
+            String reason = "the caller closed the connection";
+            Status status = Status.UNAVAILABLE.withDescription(reason);
+            failWaitingCalls(status);
+            if (handler == null) {
+                onDisconnected(status);
+            } else {
+                handler.abort(Http2Error.NO_ERROR, reason);
+            }
+        });
+        return this;
+    }
+
+    @Override
+    public boolean isShutdown() {
+        return shutdown;
+    }
+
+    @Override
+    public boolean isTerminated() {
+        return terminated.getCount() == 0;
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
+        return terminated.await(timeout, unit);
+    }
+}

@@ -1,0 +1,84 @@
+package io.jangada.server.peer;
+
+import io.grpc.Status;
+import io.jangada.server.http.Http2Codec;
+import io.jangada.server.log.UserText;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+
+/** The HTTP/2 handler of an outbound peer connection. Owned by its channel's event loop. */
+final class PeerClientHandler extends PeerHttp2Handler {
+    private final PeerChannel channel;
+
+    PeerClientHandler(Channel socket, PeerChannel channel) {
+        super(
+                Http2Codec.forClient(),
+                new Http2Settings().pushEnabled(false).maxConcurrentStreams(0),
+                socket,
+                channel.executor);
+        this.channel = channel;
+        trust();
+        listen(new ResponseListener());
+    }
+
+    /** Whether the peer's limit of concurrent calls allows another. */
+    boolean canOpenStream() {
+        return socket.isActive()
+                && !connection().goAwayReceived()
+                && connection().local().canOpenStream();
+    }
+
+    PeerStream openStream(PeerStream.Call call, int responseBytesMax) {
+        int id = connection().local().incrementAndGetNextStreamId();
+        if (id < 0) {
+            abort(Http2Error.NO_ERROR, "the connection has used up its stream ids");
+        }
+        return addStream(id, call, responseBytesMax);
+    }
+
+    @Override
+    void onEstablished() {
+        channel.onConnected();
+    }
+
+    @Override
+    void onClosed(Status reason) {
+        channel.onDisconnected(reason);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+        if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
+            recordFailure(PeerErrorHandler.toStatus(handshake.cause()));
+        }
+        super.userEventTriggered(context, event);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        recordFailure(PeerErrorHandler.toStatus(cause));
+        PeerErrorHandler.closeSocket(socket);
+    }
+
+    private final class ResponseListener extends FrameListener {
+        @Override
+        public void onStreamRemoved(Http2Stream stream) {
+            executor.executeLater(channel::openWaitingCalls);
+        }
+
+        /** The stream of frames never ends by itself, so the transport must connect again. */
+        @Override
+        public void onGoAwayReceived(int lastStreamId, long code, ByteBuf debugData) {
+            String reason =
+                    "the peer sent GOAWAY with HTTP/2 error %s %s"
+                            .formatted(code, UserText.quote(debugData.nioBuffer()));
+            recordFailure(Status.UNAVAILABLE.withDescription(reason));
+            executor.executeLater(() -> PeerErrorHandler.closeSocket(socket));
+        }
+    }
+}

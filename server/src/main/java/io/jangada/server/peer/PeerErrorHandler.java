@@ -1,0 +1,80 @@
+package io.jangada.server.peer;
+
+import io.grpc.Status;
+import io.jangada.server.log.ExceptionMessages;
+import io.jangada.server.log.TlsHandshakeLog;
+import io.jangada.server.log.UserText;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.http2.Http2Exception;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The last handler of an inbound peer connection, which logs an error and closes the socket. */
+final class PeerErrorHandler extends ChannelInboundHandlerAdapter {
+    private static final System.Logger LOG = System.getLogger(PeerErrorHandler.class.getName());
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final AtomicLong NEXT_LOG_NANOS = new AtomicLong(System.nanoTime());
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        TlsHandshakeLog.onEvent("peer", context.channel(), event);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        logInbound(context.channel(), cause);
+        closeSocket(context.channel());
+    }
+
+    static void logInbound(Channel connection, Throwable cause) {
+        String line = "closed the peer connection from " + connection.remoteAddress();
+        Throwable error = unwrap(cause);
+        if (error instanceof Error) {
+            LOG.log(Level.ERROR, line, error);
+        } else if (error instanceof IOException) {
+            LOG.log(Level.DEBUG, line, error);
+        } else if (tryTakeLogTurn()) {
+            LOG.log(Level.INFO, line + ": " + UserText.quote(ExceptionMessages.describe(error)));
+        }
+    }
+
+    /** Any host that reaches the port can cause any number of errors (T7). */
+    private static boolean tryTakeLogTurn() {
+        long now = System.nanoTime();
+        long due = NEXT_LOG_NANOS.get();
+        return now - due >= 0 && NEXT_LOG_NANOS.compareAndSet(due, now + LOG_INTERVAL_NANOS);
+    }
+
+    /** Logs an error that no peer can cause, and returns the status for its call. */
+    static Status logFault(Throwable fault) {
+        LOG.log(Level.ERROR, "a call between peers failed", fault);
+        return Status.INTERNAL.withDescription("internal error").withCause(fault);
+    }
+
+    /** Returns the status of the calls on a connection that has failed. */
+    static Status toStatus(Throwable cause) {
+        Throwable error = unwrap(cause);
+        return Status.UNAVAILABLE
+                .withDescription(ExceptionMessages.describe(error))
+                .withCause(error);
+    }
+
+    /** Netty's codecs wrap errors of the socket, of TLS and of the JVM. */
+    private static Throwable unwrap(Throwable thrown) {
+        boolean wrapper = thrown instanceof DecoderException || thrown instanceof Http2Exception;
+        Throwable cause = thrown.getCause();
+        return wrapper && (cause instanceof IOException || cause instanceof Error) ? cause : thrown;
+    }
+
+    /** Bypasses the handlers of HTTP/2 and TLS, which would wait for a peer that does not read. */
+    static void closeSocket(Channel connection) {
+        ChannelHandlerContext first = connection.pipeline().firstContext();
+        var _ = first == null ? connection.close() : first.close();
+    }
+}

@@ -1,0 +1,326 @@
+package io.jangada.server.peer;
+
+import io.grpc.Status;
+import io.jangada.server.http.Http2Codec;
+import io.jangada.transport.PeerSockets;
+import io.jangada.transport.internal.socket.GrpcSockets;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2EventAdapter;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.channels.ClosedChannelException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What both ends of a peer connection do with HTTP/2: pass frames to each {@link PeerStream}, and
+ * ping a silent peer. Owned by the connection's event loop.
+ */
+abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
+        permits PeerServerHandler, PeerClientHandler {
+    /** The most bytes in one frame, one write and one read. It is the size of a full batch. */
+    private static final int BURST_BYTES = 256 << 10;
+
+    private static final int READ_BYTES_MIN = 2 << 10;
+
+    /** Messages stop at the high water mark, so only responses to control frames get this far. */
+    private static final int UNSENT_WATER_MARKS_MAX = 4;
+
+    private static final long PING_NANOS = TimeUnit.SECONDS.toNanos(GrpcSockets.PING_SECONDS);
+    private static final long PING_TIMEOUT_NANOS =
+            TimeUnit.SECONDS.toNanos(GrpcSockets.PING_TIMEOUT_SECONDS);
+    private static final Status CLOSED =
+            Status.UNAVAILABLE.withDescription("the connection was closed");
+
+    final Channel socket;
+    final ConnectionExecutor executor;
+
+    private final ChannelHandler output;
+    private final IntObjectMap<PeerStream> streams = new IntObjectHashMap<>();
+    private @Nullable ChannelHandlerContext context;
+    private @Nullable Future<?> keepAlive;
+    private @Nullable Status failure;
+    private long lastReadNanos;
+    private boolean pinged;
+    private boolean established;
+    private boolean trusted;
+
+    PeerHttp2Handler(
+            Http2Codec codec, Http2Settings settings, Channel socket, ConnectionExecutor executor) {
+        super(
+                codec.decoder(),
+                codec.encoder(),
+                settings.initialWindowSize(PeerSockets.WINDOW_BYTES)
+                        .maxFrameSize(BURST_BYTES)
+                        .maxHeaderListSize(GrpcSockets.HEADER_BYTES_MAX));
+        this.output = codec.outputHandler();
+        this.socket = socket;
+        this.executor = executor;
+    }
+
+    /** The peer's first SETTINGS frame has arrived. */
+    abstract void onEstablished();
+
+    /** The socket has closed, and all streams have ended. */
+    abstract void onClosed(Status reason);
+
+    /** Call it once, from the constructor. */
+    final void listen(FrameListener listener) {
+        decoder().frameListener(listener);
+        connection().addListener(listener);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext added) throws Exception {
+        context = added;
+        added.pipeline().addBefore(added.name(), null, output);
+        // The task runs after the error that closed the socket has passed the pipeline.
+        var _ = socket.closeFuture().addListener(_ -> executor.executeLater(this::endStreams));
+        super.handlerAdded(added);
+    }
+
+    private void endStreams() {
+        if (keepAlive != null) {
+            keepAlive.cancel(false);
+        }
+        Status reason = Objects.requireNonNullElse(failure, CLOSED);
+        List.copyOf(streams.keySet()).forEach(id -> endStream(id, reason));
+        onClosed(reason);
+    }
+
+    private void endStream(int id, Status reason) {
+        PeerStream stream = streams.remove(id);
+        if (stream != null) {
+            stream.onClosed(reason);
+        }
+    }
+
+    final PeerStream addStream(int id, PeerStream.Call call, int messageBytesMax) {
+        PeerStream stream = new PeerStream(this, id, call, messageBytesMax);
+        streams.put(id, stream);
+        return stream;
+    }
+
+    final boolean hasStream(int id) {
+        return streams.containsKey(id);
+    }
+
+    /** Allows the large buffers that an unverified connection must not get. */
+    final void trust() {
+        trusted = true;
+        socket.config()
+                .setWriteBufferWaterMark(new WriteBufferWaterMark(BURST_BYTES / 2, BURST_BYTES));
+    }
+
+    final boolean isTrusted() {
+        return trusted;
+    }
+
+    /** A read buffer grows only as reads fill it. */
+    static AdaptiveRecvByteBufAllocator newReadBuffers() {
+        return new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, READ_BYTES_MIN, BURST_BYTES);
+    }
+
+    final long nowNanos() {
+        return socket.eventLoop().ticker().nanoTime();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext reading, Object data) throws Exception {
+        lastReadNanos = nowNanos();
+        pinged = false;
+        super.channelRead(reading, data);
+        if (socket.isActive()
+                && socket.bytesBeforeWritable()
+                        > (long) UNSENT_WATER_MARKS_MAX
+                                * socket.config().getWriteBufferHighWaterMark()) {
+            abort(Http2Error.ENHANCE_YOUR_CALM, "the peer sends frames, but does not read");
+        }
+    }
+
+    private void checkKeepAlive() {
+        if (pinged || !socket.isOpen()) {
+            abort(Http2Error.NO_ERROR, "the peer did not respond to a keep-alive ping");
+            return;
+        }
+        long delayNanos = PING_NANOS - (nowNanos() - lastReadNanos);
+        if (delayNanos <= 0) {
+            pinged = true;
+            delayNanos = PING_TIMEOUT_NANOS;
+            var _ = encoder().writePing(context(), false, 0, context().newPromise());
+            flush();
+        }
+        keepAlive = executor.schedule(this::checkKeepAlive, delayNanos);
+    }
+
+    /** Tells the peer why, and closes the socket without waiting for the calls. */
+    final void abort(Http2Error error, String reason) {
+        recordFailure(Status.UNAVAILABLE.withDescription(reason));
+        if (established && socket.isActive()) {
+            var _ =
+                    goAway(
+                            context(),
+                            connection().remote().lastStreamCreated(),
+                            error.code(),
+                            Unpooled.copiedBuffer(reason, StandardCharsets.UTF_8),
+                            context().newPromise());
+            flush();
+        }
+        PeerErrorHandler.closeSocket(socket);
+    }
+
+    /** The first failure explains the others. */
+    final void recordFailure(Status status) {
+        if (failure == null || failure.getCause() instanceof ClosedChannelException) {
+            failure = status;
+        }
+    }
+
+    @Override
+    protected void onConnectionError(
+            ChannelHandlerContext failed,
+            boolean outbound,
+            Throwable cause,
+            @Nullable Http2Exception error) {
+        recordFailure(PeerErrorHandler.toStatus(cause));
+        super.onConnectionError(failed, outbound, cause, error);
+    }
+
+    /** Frames that were in flight when their stream closed are normal, and need no reset. */
+    @Override
+    protected void onStreamError(
+            ChannelHandlerContext failed,
+            boolean outbound,
+            Throwable cause,
+            Http2Exception.StreamException error) {
+        if (hasStream(error.streamId()) || error.error() != Http2Error.STREAM_CLOSED) {
+            endStream(error.streamId(), PeerErrorHandler.toStatus(cause));
+            super.onStreamError(failed, outbound, cause, error);
+        }
+    }
+
+    private ChannelHandlerContext context() {
+        return Objects.requireNonNull(context);
+    }
+
+    final ByteBufAllocator allocator() {
+        return socket.alloc();
+    }
+
+    ChannelFuture writeHeaders(int id, Http2Headers headers, boolean endOfStream) {
+        return encoder()
+                .writeHeaders(context(), id, headers, 0, endOfStream, context().newPromise());
+    }
+
+    ChannelFuture writeData(int id, ByteBuf data, boolean endOfStream) {
+        return encoder().writeData(context(), id, data, 0, endOfStream, context().newPromise());
+    }
+
+    final void flush() {
+        flush(context());
+    }
+
+    final void cancel(int id) {
+        if (connection().stream(id) != null) {
+            var _ = resetStream(context(), id, Http2Error.CANCEL.code(), context().newPromise());
+            flush();
+        }
+        endStream(id, Status.CANCELLED);
+    }
+
+    /** Returns received bytes to the stream's flow control window. */
+    final void consume(int id, int bytes) {
+        try {
+            if (bytes > 0
+                    && decoder().flowController().consumeBytes(connection().stream(id), bytes)) {
+                flush();
+            }
+        } catch (Http2Exception broken) {
+            onError(context(), false, broken);
+        }
+    }
+
+    /** Passes frames to their streams. */
+    class FrameListener extends Http2EventAdapter {
+        @Override
+        public void onSettingsRead(ChannelHandlerContext reading, Http2Settings settings)
+                throws Http2Exception {
+            if (!established) {
+                established = true;
+                decoder()
+                        .flowController()
+                        .incrementWindowSize(
+                                connection().connectionStream(),
+                                PeerSockets.WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+                checkKeepAlive();
+                onEstablished();
+            }
+        }
+
+        /** Netty reports all headers through this overload. */
+        @Override
+        public void onHeadersRead(
+                ChannelHandlerContext reading,
+                int id,
+                Http2Headers headers,
+                int dependency,
+                short weight,
+                boolean exclusive,
+                int padding,
+                boolean endOfStream) {
+            PeerStream stream = streams.get(id);
+            if (stream != null) {
+                stream.receiveHeaders(headers, endOfStream);
+            }
+        }
+
+        @Override
+        public int onDataRead(
+                ChannelHandlerContext reading,
+                int id,
+                ByteBuf data,
+                int padding,
+                boolean endOfStream) {
+            PeerStream stream = streams.get(id);
+            if (stream != null) {
+                stream.receiveData(data, endOfStream);
+                return padding;
+            }
+            return data.readableBytes() + padding;
+        }
+
+        @Override
+        public void onRstStreamRead(ChannelHandlerContext reading, int id, long code) {
+            endStream(
+                    id,
+                    Status.UNAVAILABLE.withDescription(
+                            "the peer reset the stream with HTTP/2 error " + code));
+        }
+
+        @Override
+        public void onStreamClosed(Http2Stream stream) {
+            endStream(stream.id(), Objects.requireNonNullElse(failure, CLOSED));
+        }
+    }
+}

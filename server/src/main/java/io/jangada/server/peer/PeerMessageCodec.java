@@ -1,0 +1,108 @@
+package io.jangada.server.peer;
+
+import io.grpc.Status;
+import io.jangada.transport.internal.codec.WritableMessage;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+
+/**
+ * gRPC's framing of the messages of one stream: a compression flag, a length and the bytes. A batch
+ * is copied once in each direction. The array that it is read into becomes the entries' payloads.
+ */
+final class PeerMessageCodec {
+    private static final int PREFIX_BYTES = 1 + Integer.BYTES;
+    private static final byte[] EMPTY = {};
+
+    private final int messageBytesMax;
+
+    /** The flag and the length, as far as they have arrived. */
+    private long prefix;
+
+    private int prefixBytes;
+    private byte[] message = EMPTY;
+    private int messageBytes;
+
+    PeerMessageCodec(int messageBytesMax) {
+        this.messageBytesMax = messageBytesMax;
+    }
+
+    static ByteBuf encode(InputStream message, ByteBufAllocator allocator) {
+        try (message) {
+            if (!(message instanceof WritableMessage writable)) {
+                byte[] bytes = message.readAllBytes();
+                return allocate(bytes.length, allocator).writeBytes(bytes);
+            }
+            int length = writable.available();
+            ByteBuf data = allocate(length, allocator);
+            writable.writeTo(data.nioBuffer(PREFIX_BYTES, length));
+            return data.writerIndex(PREFIX_BYTES + length);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
+    private static ByteBuf allocate(int length, ByteBufAllocator allocator) {
+        return allocator.directBuffer(PREFIX_BYTES + length).writeByte(0).writeInt(length);
+    }
+
+    /**
+     * Reads {@code data} up to the end of the next message. Returns null if that is incomplete.
+     *
+     * @param trustLength whether to allocate for the announced length, and not only for the bytes
+     *     that have arrived
+     * @throws StatusRuntimeException if the message is too large or compressed
+     */
+    byte @Nullable [] read(ByteBuf data, boolean trustLength) {
+        for (; prefixBytes < PREFIX_BYTES; prefixBytes++) {
+            if (!data.isReadable()) {
+                return null;
+            }
+            prefix = prefix << Byte.SIZE | data.readUnsignedByte();
+        }
+        int length = checkPrefix();
+        int arrived = messageBytes + Math.min(data.readableBytes(), length - messageBytes);
+        if (arrived > message.length) {
+            message =
+                    Arrays.copyOf(
+                            message, trustLength ? length : (int) Math.min(length, 2L * arrived));
+        }
+        data.readBytes(message, messageBytes, arrived - messageBytes);
+        messageBytes = arrived;
+        if (arrived < length) {
+            return null;
+        }
+        byte[] complete = message;
+        prefix = 0;
+        prefixBytes = 0;
+        message = EMPTY;
+        messageBytes = 0;
+        return complete;
+    }
+
+    private int checkPrefix() {
+        if (prefix >>> Integer.SIZE != 0) {
+            throw Status.INTERNAL
+                    .withDescription("peers do not compress messages")
+                    .asRuntimeException();
+        }
+        if (prefix > messageBytesMax) {
+            throw Status.RESOURCE_EXHAUSTED
+                    .withDescription(
+                            "a message has %s bytes, and the limit is %s"
+                                    .formatted(prefix, messageBytesMax))
+                    .asRuntimeException();
+        }
+        return (int) prefix;
+    }
+
+    boolean isInsideMessage() {
+        return prefixBytes > 0;
+    }
+}

@@ -1,0 +1,74 @@
+package io.jangada.server.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Drainable;
+import io.jangada.node.Frame;
+import io.jangada.node.storage.Payload;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Message;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Sizes;
+import io.jangada.transport.internal.codec.EncodedFrame;
+import io.jangada.transport.internal.codec.FrameBatch;
+import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.codec.ReceivedMessage;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+final class PeerMessageCodecTest {
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "7, false", "100000, true"})
+    void batchHasGrpcsBytesAndSurvivesAnySplit(int readBytes, boolean trusted) throws IOException {
+        Payload payload = new Payload(Payload.Kind.COMMAND, Bytes.utf8("value".repeat(4000)));
+        EncodedFrame frame =
+                EncodedFrame.of(
+                        new Frame(
+                                1,
+                                new Message.Forward(1, Sizes.of(payload.size())),
+                                List.of(payload)));
+        FrameBatch batch =
+                new FrameBatch.Outgoing(new ServerId(7), List.of(frame, frame), 2 * frame.bytes());
+        ByteArrayOutputStream expected = new ByteArrayOutputStream();
+        ((Drainable) PeerProtocol.FRAMES.streamRequest(batch)).drainTo(expected);
+
+        ByteBuf encoded =
+                PeerMessageCodec.encode(
+                        PeerProtocol.FRAMES.streamRequest(batch), ByteBufAllocator.DEFAULT);
+        ByteBuf twice = Unpooled.copiedBuffer(encoded, encoded);
+        encoded.release();
+        PeerMessageCodec codec = new PeerMessageCodec(expected.size());
+        List<FrameBatch> received = new ArrayList<>();
+        while (twice.isReadable()) {
+            ByteBuf read = twice.readSlice(Math.min(readBytes, twice.readableBytes()));
+            while (read.isReadable()) {
+                byte[] message = codec.read(read, trusted);
+                if (message != null) {
+                    received.add(PeerProtocol.FRAMES.parseRequest(new ReceivedMessage(message)));
+                }
+            }
+        }
+
+        assertThat(received)
+                .hasSize(2)
+                .containsOnly(new FrameBatch.Incoming(Bytes.owned(expected.toByteArray())));
+    }
+
+    /** No JVM can allocate an array of this length. */
+    @Test
+    void doesNotAllocateTheLengthThatAnUnverifiedPeerAnnounces() {
+        ByteBuf start = Unpooled.buffer().writeByte(0).writeInt(Integer.MAX_VALUE).writeZero(10);
+
+        assertThat(new PeerMessageCodec(Integer.MAX_VALUE).read(start, false)).isNull();
+    }
+}

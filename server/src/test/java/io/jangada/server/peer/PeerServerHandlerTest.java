@@ -1,0 +1,181 @@
+package io.jangada.server.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.jangada.raft.ServerId;
+import io.jangada.server.memory.MemoryAccount;
+import io.jangada.transport.Address;
+import io.jangada.transport.TransportLimits;
+import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.codec.PeerProtocol;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** The timeouts and limits of an inbound connection, on a clock that the test advances. */
+final class PeerServerHandlerTest {
+    private static final String SETTINGS = "000000040000000000";
+    private static final String PING = "000008060000000000" + "00".repeat(8);
+    private static final String PING_ACK = "000008060100000000" + "00".repeat(8);
+
+    private final EmbeddedChannel socket = new EmbeddedChannel();
+
+    @BeforeEach
+    void accept() {
+        socket.freezeTime();
+        Address any = Address.plain(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        var settings =
+                new TransportSettings(
+                        new ServerId(1),
+                        List.of(any),
+                        new TreeMap<>(),
+                        1,
+                        1,
+                        "a=1",
+                        TransportLimits.DEFAULT);
+        var definition =
+                ServerServiceDefinition.builder(PeerProtocol.SERVICE)
+                        .addMethod(
+                                PeerProtocol.FRAMES,
+                                (call, _) -> {
+                                    call.sendHeaders(new Metadata());
+                                    return new ServerCall.Listener<>() {};
+                                })
+                        .build();
+        var service = new PeerServerHandler.Service(definition, 100, socket.eventLoop());
+        var endpoints = new PeerEndpoints(1, new MemoryAccount(16 << 20, "", System::nanoTime));
+        new PeerServer(settings, service, socket.eventLoop(), endpoints).accept(socket);
+        socket.writeInbound(Http2CodecUtil.connectionPrefaceBuf().copy());
+    }
+
+    @AfterEach
+    void release() {
+        socket.finishAndReleaseAll();
+    }
+
+    private static String hex(String text) {
+        return HexFormat.of().formatHex(text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private void send(String frames) {
+        socket.writeInbound(Unpooled.wrappedBuffer(HexFormat.of().parseHex(frames)));
+    }
+
+    private String received() {
+        StringBuilder all = new StringBuilder();
+        while (socket.readOutbound() instanceof ByteBuf data) {
+            all.append(ByteBufUtil.hexDump(data));
+            data.release();
+        }
+        return all.toString();
+    }
+
+    private void openStream() {
+        String path = "/" + PeerProtocol.FRAMES.getFullMethodName();
+        String block =
+                "838604%02x%s0f1010%s".formatted(path.length(), hex(path), hex("application/grpc"));
+        send(SETTINGS + "%06x010400000001%s".formatted(block.length() / 2, block));
+    }
+
+    private void advance(long seconds) {
+        socket.advanceTimeBy(seconds, TimeUnit.SECONDS);
+        socket.runPendingTasks();
+    }
+
+    private void assertClosesAfter(long seconds) {
+        advance(seconds - 1);
+        assertThat(socket.isOpen()).isTrue();
+        advance(1);
+        assertThat(socket.isOpen()).isFalse();
+    }
+
+    @Test
+    void closesAnUnfinishedHandshake() {
+        assertClosesAfter(5);
+    }
+
+    @Test
+    void closesAConnectionWithoutCalls() {
+        send(SETTINGS);
+        assertClosesAfter(10);
+        assertThat(received()).contains(hex("max_idle"));
+    }
+
+    @Test
+    void pingsASilentPeerUntilItDoesNotRespond() {
+        openStream();
+        advance(10);
+        assertThat(received()).endsWith(PING);
+        send(PING_ACK);
+        advance(9);
+        assertThat(received()).isEmpty();
+        advance(1);
+        assertThat(received()).isEqualTo(PING);
+        assertClosesAfter(3);
+    }
+
+    @Test
+    void answersOnePingASecondButNoFlood() {
+        openStream();
+        for (int i = 0; i < 30; i++) {
+            advance(1);
+            send(PING);
+            assertThat(received()).endsWith(PING_ACK);
+        }
+        send(PING.repeat(PeerServerHandler.PINGS_MAX));
+        assertThat(received()).contains(hex("too_many_pings"));
+        assertThat(socket.isOpen()).isFalse();
+    }
+
+    @Test
+    void closesWhenAcknowledgementsPileUp() {
+        openStream();
+        socket.pipeline()
+                .addFirst(
+                        new ChannelOutboundHandlerAdapter() {
+                            @Override
+                            public void flush(ChannelHandlerContext context) {
+                                // The peer does not read.
+                            }
+                        });
+        for (int i = 0; i < 20 && socket.isOpen(); i++) {
+            send(SETTINGS.repeat(1000));
+        }
+        assertThat(socket.isOpen()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0100000000, do not compress",
+        "0000000065, the limit is 100",
+        "00ffffffff, the limit is 100",
+        "0000000064, inside a message"
+    })
+    void failsTheCallAtABadMessage(String prefix, String error) {
+        openStream();
+        send("000005000100000001" + prefix);
+        assertThat(received()).contains(hex(error));
+        assertClosesAfter(10);
+    }
+}
