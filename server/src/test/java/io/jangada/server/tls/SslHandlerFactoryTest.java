@@ -1,5 +1,6 @@
 package io.jangada.server.tls;
 
+import io.netty.buffer.Unpooled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -244,8 +245,21 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
         assertThat(connect(dialer, port()).client.isNative()).isEqualTo(nativeTls);
     }
 
-    @Test
-    void remembersALimitedNumberOfHosts() throws Exception {
+    /** This is how curl refuses a server's certificate. */
+@Test void explainsAnUnencryptedAlertAndKeepsTheProvider() throws Exception {
+SslHandlerFactory port = port();
+EmbeddedChannel accepted = new EmbeddedChannel();
+TlsPair.End server = new TlsPair.End(accepted, port.newHandler(accepted));
+TlsPair.End client = new TlsPair.End(new EmbeddedChannel(), handler(jdkClient()));
+assertThat(client.deliverTo(server)).isTrue();
+accepted.writeInbound(Unpooled.wrappedBuffer(new byte[] {21, 3, 3, 0, 2, 2, 48}));
+assertThat(ExceptionMessages.describe(server.tls.handshakeFuture().cause())).matches(nativeTls ? ".*may have refused this member's certificate" : ".+");
+assertThat(ReferenceCountUtil.release(port.newHandler(accepted).engine())).isEqualTo(nativeTls);
+accepted.finishAndReleaseAll();
+client.channel.finishAndReleaseAll();
+}
+
+@Test void remembersALimitedNumberOfHosts() throws Exception {
         TlsProviderSelector selector = new TlsProviderSelector(TlsRole.CLIENT_PORT, tls("server"));
         for (int i = 0; i <= TlsProviderSelector.JDK_HOSTS_MAX; i++) {
             selector.onNativeHandshakeFailed(
