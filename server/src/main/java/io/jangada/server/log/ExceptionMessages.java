@@ -118,13 +118,18 @@ public final class ExceptionMessages {
         return SYSTEM_CALL.matcher(plain).replaceAll("");
     }
 
-    /** OpenSSL's clients refuse a certificate with an unencrypted alert, which BoringSSL cannot read. */
-private static String nativeTlsReason(String name) {
-String reason = lowerCase(name).replace('_', ' ');
-return name.equals("BAD_PACKET_LENGTH") ? reason + "; the other side may have refused this member's certificate" : reason;
-}
+    /**
+     * OpenSSL's clients refuse a certificate with an unencrypted alert, which BoringSSL cannot
+     * read.
+     */
+    private static String nativeTlsReason(String name) {
+        String reason = lowerCase(name).replace('_', ' ');
+        return name.equals("BAD_PACKET_LENGTH")
+                ? reason + "; the other side may have refused this member's certificate"
+                : reason;
+    }
 
-private static String replacement(MatchResult name) {
+    private static String replacement(MatchResult name) {
         boolean hasMessage = name.group(2) != null;
         if (hasMessage && GENERIC.contains(name.group(1))) {
             return "";

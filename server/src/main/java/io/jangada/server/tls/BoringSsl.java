@@ -72,7 +72,7 @@ final class BoringSsl implements AutoCloseable {
                                 new OpenSslCachingX509KeyManagerFactory(
                                         new KeyManagerFactoryWrapper(tls.identity())))
                         .sslProvider(SslProvider.OPENSSL_REFCNT)
-                        .trustManager(new AlertingTrustManager(tls))
+                        .trustManager(new VerdictTrustManager(tls))
                         .option(
                                 OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES,
                                 HANDSHAKE_MESSAGE_BYTES_MAX)

@@ -1,6 +1,5 @@
 package io.jangada.server.tls;
 
-import io.netty.buffer.Unpooled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +12,9 @@ import io.jangada.tls.Names;
 import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
 import io.jangada.transport.PeerTls;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -246,20 +247,33 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
     }
 
     /** This is how curl refuses a server's certificate. */
-@Test void explainsAnUnencryptedAlertAndKeepsTheProvider() throws Exception {
-SslHandlerFactory port = port();
-EmbeddedChannel accepted = new EmbeddedChannel();
-TlsPair.End server = new TlsPair.End(accepted, port.newHandler(accepted));
-TlsPair.End client = new TlsPair.End(new EmbeddedChannel(), handler(jdkClient()));
-assertThat(client.deliverTo(server)).isTrue();
-accepted.writeInbound(Unpooled.wrappedBuffer(new byte[] {21, 3, 3, 0, 2, 2, 48}));
-assertThat(ExceptionMessages.describe(server.tls.handshakeFuture().cause())).matches(nativeTls ? ".*may have refused this member's certificate" : ".+");
-assertThat(ReferenceCountUtil.release(port.newHandler(accepted).engine())).isEqualTo(nativeTls);
-accepted.finishAndReleaseAll();
-client.channel.finishAndReleaseAll();
-}
+    @Test
+    void explainsAnUnencryptedAlertAndKeepsTheProvider() throws Exception {
+        SslHandlerFactory port = port();
+        EmbeddedChannel accepted = new EmbeddedChannel();
+        TlsPair.End server = new TlsPair.End(accepted, port.newHandler(accepted));
+        TlsPair.End client = new TlsPair.End(new EmbeddedChannel(), handler(jdkClient()));
+        assertThat(client.deliverTo(server)).isTrue();
+        accepted.writeInbound(Unpooled.wrappedBuffer(new byte[] {21, 3, 3, 0, 2, 2, 48}));
+        assertThat(ExceptionMessages.describe(server.tls.handshakeFuture().cause()))
+                .matches(nativeTls ? ".*may have refused this member's certificate" : ".+");
+        assertThat(ReferenceCountUtil.release(port.newHandler(accepted).engine()))
+                .isEqualTo(nativeTls);
+        accepted.finishAndReleaseAll();
+        client.channel.finishAndReleaseAll();
+    }
 
-@Test void remembersALimitedNumberOfHosts() throws Exception {
+    @Test
+    void partialRecordStaysInTheHandlerWhereItIsCharged() throws Exception {
+        TlsPair pair = assertServed(connect(dialer(), port()), nativeTls);
+        pair.client.send(1000);
+        ByteBuf partial = pair.client.channel.<ByteBuf>readOutbound().writerIndex(500);
+        pair.server.channel.writeInbound(partial);
+        assertThat(partial.readableBytes()).isEqualTo(500);
+    }
+
+    @Test
+    void remembersALimitedNumberOfHosts() throws Exception {
         TlsProviderSelector selector = new TlsProviderSelector(TlsRole.CLIENT_PORT, tls("server"));
         for (int i = 0; i <= TlsProviderSelector.JDK_HOSTS_MAX; i++) {
             selector.onNativeHandshakeFailed(

@@ -13,20 +13,20 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Makes BoringSSL answer a refused certificate with the alert {@code bad_certificate}. It would
- * otherwise send {@code internal_error}, from which a client cannot tell what to correct.
+ * Throws {@link OpenSslCertificateException} for a certificate that would be refused on the JDK
+ * too, so that {@link TlsProviderSelector} keeps its host on BoringSSL.
  */
-final class AlertingTrustManager extends X509ExtendedTrustManager {
+final class VerdictTrustManager extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager trust;
     private final boolean mutual;
 
-    AlertingTrustManager(Tls tls) {
+    VerdictTrustManager(Tls tls) {
         this.trust = tls.trust();
         this.mutual = tls.mutual();
     }
 
     /** Netty's session rules out some keys in a chain, so such a refusal is not a verdict. */
-    private static CertificateException withAlert(
+    private static CertificateException asVerdict(
             X509Certificate[] chain, CertificateException refused) {
         return Arrays.stream(chain).allMatch(BoringSsl::hasSupportedKey)
                 ? new OpenSslCertificateException(
@@ -40,7 +40,7 @@ final class AlertingTrustManager extends X509ExtendedTrustManager {
         try {
             trust.checkClientTrusted(chain, algorithm, engine);
         } catch (CertificateException refused) {
-            throw withAlert(chain, refused);
+            throw asVerdict(chain, refused);
         }
     }
 
@@ -62,7 +62,7 @@ final class AlertingTrustManager extends X509ExtendedTrustManager {
         try {
             trust.checkServerTrusted(chain, algorithm, engine);
         } catch (CertificateException refused) {
-            throw withAlert(chain, refused);
+            throw asVerdict(chain, refused);
         }
     }
 
