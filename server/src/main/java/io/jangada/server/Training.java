@@ -24,10 +24,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /**
  * The training run for the JVM's ahead-of-time (AOT) cache. It runs three members under the load of
@@ -56,11 +59,15 @@ public final class Training {
     private static final long TIMEOUT_SECONDS = 300;
 
     private final Path directory;
-    private final List<String> cluster = new ArrayList<>();
+    private final List<Integer> clientPorts;
+    private final List<Integer> peerPorts;
     private final List<MemberServer> members = new ArrayList<>();
 
-    private Training(Path directory) {
+    private Training(Path directory) throws IOException {
         this.directory = directory;
+        List<Integer> ports = freePorts(2 * (MEMBERS + 1));
+        this.clientPorts = ports.subList(0, MEMBERS + 1);
+        this.peerPorts = ports.subList(MEMBERS + 1, ports.size());
     }
 
     /** Exits with 0 if the whole run succeeded. */
@@ -94,20 +101,7 @@ public final class Training {
 
     private void run(long nanos) throws StartupException, IOException, InterruptedException {
         createCertificates();
-        for (int i = 0; i < MEMBERS; i++) {
-            // Every member then has peer connections with and without TLS.
-            cluster.add("m" + i + "=" + freeUrl(i == 0 ? "http" : "https"));
-        }
-        for (int i = 0; i < MEMBERS; i++) {
-            members.add(start(i, "new"));
-        }
-        members.forEach(MemberServer::awaitReady);
-        // Otherwise one of the run's connections could take the learner's port.
-        try (ServerSocket reserved = reservePort()) {
-            String learnerUrl = url("https", reserved.getLocalPort());
-            runClients(nanos, learnerUrl);
-            cluster.add("m" + MEMBERS + "=" + learnerUrl);
-        }
+        runCluster(nanos);
         startLearner(); // It has to download a snapshot.
         members.removeLast().close();
         startLearner(); // A start that opens an engine loads other classes than one that creates
@@ -126,15 +120,19 @@ public final class Training {
                 .write(directory.resolve(CERTIFICATE), directory.resolve(KEY));
     }
 
-    private void runClients(long nanos, String learnerUrl)
-            throws IOException, InterruptedException {
-        List<InetSocketAddress> ports = new ArrayList<>();
-        members.forEach(member -> ports.addAll(member.addresses()));
-        Process clients = TrainingClients.start(directory, nanos, learnerUrl, ports);
+    private void runCluster(long nanos) throws StartupException, IOException, InterruptedException {
+        // The clients load their classes while the members start.
+        Process clients =
+                TrainingClients.start(
+                        directory, nanos, peerUrl(MEMBERS), clientPorts.subList(0, MEMBERS));
         try {
+            for (int i = 0; i < MEMBERS; i++) {
+                members.add(start(i, "new"));
+            }
+            members.forEach(MemberServer::awaitReady);
             do {
-                boolean _ = probe(ports.getFirst().getPort(), "/health");
-                boolean _ = probe(ports.getFirst().getPort(), "/metrics");
+                boolean _ = probe(clientPorts.getFirst(), "/health");
+                boolean _ = probe(clientPorts.getFirst(), "/metrics");
             } while (!clients.waitFor(PROBE_INTERVAL));
         } finally {
             clients.destroyForcibly();
@@ -165,8 +163,9 @@ public final class Training {
      */
     private static void runServerCommand(Path directory)
             throws StartupException, IOException, InterruptedException {
-        int port = freePort();
-        String peer = freeUrl("http");
+        List<Integer> ports = freePorts(2);
+        int port = ports.getFirst();
+        String peer = url("http", ports.getLast());
         List<String> flags =
                 List.of(
                         "--data-dir=" + directory,
@@ -203,28 +202,34 @@ public final class Training {
         return scheme + "://" + HOST + ":" + port;
     }
 
-    private static String freeUrl(String scheme) throws IOException {
-        return url(scheme, freePort());
+    /** With one plaintext URL, there are peer connections with and without TLS. */
+    private String peerUrl(int i) {
+        return url(i == 0 ? "http" : "https", peerPorts.get(i));
     }
 
-    private static ServerSocket reservePort() throws IOException {
-        return new ServerSocket(0, 1, InetAddress.ofLiteral(HOST));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = reservePort()) {
-            return socket.getLocalPort();
+    private static List<Integer> freePorts(int count) throws IOException {
+        Set<Integer> ports = new LinkedHashSet<>();
+        while (ports.size() < count) {
+            try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.ofLiteral(HOST))) {
+                ports.add(socket.getLocalPort());
+            }
         }
+        return List.copyOf(ports);
     }
 
     private MemberServer start(int i, String state) throws StartupException {
-        String peer = cluster.get(i).substring(cluster.get(i).indexOf('=') + 1);
+        String peer = peerUrl(i);
+        int port = clientPorts.get(i);
+        List<String> cluster =
+                IntStream.range(0, Math.max(MEMBERS, i + 1))
+                        .mapToObj(each -> "m" + each + "=" + peerUrl(each))
+                        .toList();
         List<String> flags =
                 List.of(
                         "--name=m" + i,
                         "--data-dir=" + directory.resolve("m" + i),
-                        "--listen-client-urls=" + url("http", 0) + "," + url("https", 0),
-                        "--advertise-client-urls=" + url("https", 9),
+                        "--listen-client-urls=" + url("http", port) + "," + url("https", port),
+                        "--advertise-client-urls=" + url("https", port),
                         "--client-cert-auth",
                         "--trusted-ca-file=" + directory.resolve(CA),
                         "--cert-file=" + directory.resolve(CERTIFICATE),

@@ -1,5 +1,7 @@
 package io.jangada.server;
 
+import com.google.protobuf.ByteString;
+
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -7,8 +9,10 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.jangada.api.etcdserverpb.ClusterGrpc;
+import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.MemberAddRequest;
 import io.jangada.api.etcdserverpb.MemberListRequest;
+import io.jangada.api.etcdserverpb.RangeRequest;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 
@@ -33,18 +37,18 @@ final class TrainingClients {
     /** Each client completes this many steps, however long that takes. Each step writes. */
     static final int STEPS_MIN = 25;
 
-    private static final int ATTEMPTS_MAX = 100;
+    private static final int ATTEMPTS_MAX = 600;
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private TrainingClients() {}
 
     /**
-     * Starts the process. It loads the members for {@code nanos}, adds a learner, and exits with 0.
+     * Starts the process. It waits for the members, loads them for {@code nanos}, adds a learner,
+     * and exits with 0.
      *
-     * @param ports the plaintext port and then the TLS port of each member
+     * @param ports the client port of each member, which serves both plaintext and TLS
      */
-    static Process start(
-            Path directory, long nanos, String learnerUrl, List<InetSocketAddress> ports)
+    static Process start(Path directory, long nanos, String learnerUrl, List<Integer> ports)
             throws IOException {
         List<String> command =
                 new ArrayList<>(
@@ -61,7 +65,7 @@ final class TrainingClients {
                                 directory.toString(),
                                 Long.toString(nanos),
                                 learnerUrl));
-        ports.forEach(port -> command.add(Integer.toString(port.getPort())));
+        ports.forEach(port -> command.add(port.toString()));
         return new ProcessBuilder(command)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -70,7 +74,7 @@ final class TrainingClients {
 
     static void main(String[] arguments) throws IOException, InterruptedException {
         Path directory = Path.of(arguments[0]);
-        long endNanos = System.nanoTime() + Long.parseLong(arguments[1]);
+
         Main.configureLibraries();
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         Thread.setDefaultUncaughtExceptionHandler(Training::abort);
@@ -83,19 +87,20 @@ final class TrainingClients {
                                 directory.resolve(Training.KEY).toFile())
                         .build();
         ChannelCredentials plaintext = InsecureChannelCredentials.create();
-        List<Thread> clients = new ArrayList<>();
-        for (int port = 3; port < arguments.length; port += 2) {
-            TrainingWorkload workload =
-                    new TrainingWorkload(
-                            "resource-" + port,
-                            connect(arguments[port], plaintext),
-                            connect(arguments[port + 1], tls));
-            for (IntConsumer client : workload.newClients(CLIENTS)) {
-                clients.add(Thread.ofPlatform().start(() -> run(client, endNanos)));
-            }
+        List<IntConsumer> clients = new ArrayList<>();
+        for (int i = 3; i < arguments.length; i++) {
+            ManagedChannel secure = connect(arguments[i], tls);
+            awaitReady(secure);
+            clients.addAll(
+                    new TrainingWorkload("resource-" + i, connect(arguments[i], plaintext), secure)
+                            .newClients(CLIENTS));
         }
-        for (Thread client : clients) {
-            client.join();
+        long endNanos = System.nanoTime() + Long.parseLong(arguments[1]);
+        List<Thread> threads = new ArrayList<>();
+        clients.forEach(
+                client -> threads.add(Thread.ofPlatform().start(() -> run(client, endNanos))));
+        for (Thread thread : threads) {
+            thread.join();
         }
         ManagedChannel first = connect(arguments[3], plaintext);
         retry(() -> addLearner(first, arguments[2]));
@@ -120,6 +125,14 @@ final class TrainingClients {
                 .directExecutor()
                 .disableRetry()
                 .build();
+    }
+
+    private static void awaitReady(ManagedChannel channel) {
+        RangeRequest get = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
+        retry(() -> {
+            channel.resetConnectBackoff();
+            var _ = KVGrpc.newBlockingStub(channel).range(get);
+        });
     }
 
     private static void run(IntConsumer client, long endNanos) {

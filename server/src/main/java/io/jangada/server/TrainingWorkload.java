@@ -50,7 +50,7 @@ final class TrainingWorkload {
     private static final int OBJECT_BYTES_MAX = 10 << 10;
     private static final int PAGE_OBJECTS = 200;
 
-    private static final int RETAINED_REVISIONS = 3000;
+    private static final int RETAINED_REVISIONS = 2000;
     private static final long LEASE_SECONDS = 5;
     private static final long DEADLINE_SECONDS = 60;
 
@@ -134,7 +134,7 @@ final class TrainingWorkload {
         @Override
         public void accept(int step) {
             KVBlockingStub kv = stub(tls, step);
-            if (step % 5 == 0 && objects < OBJECTS_PER_CLIENT) {
+            if (step % 10 == 0 && objects < OBJECTS_PER_CLIENT) {
                 fill(kv);
             }
             swap(kv, random.nextInt(objects));
