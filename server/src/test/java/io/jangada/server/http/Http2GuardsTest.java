@@ -12,11 +12,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.server.support.TestHttpServer;
 import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
@@ -186,5 +188,23 @@ final class Http2GuardsTest {
         Http2Handler http2 = client.pipeline().get(Http2Handler.class);
         assertThat(http2.encoder().configuration().headersConfiguration().maxHeaderTableSize())
                 .isEqualTo(Http2CodecUtil.DEFAULT_HEADER_TABLE_SIZE);
+    }
+
+    /** Each response is a few bytes of a shared buffer, but keeps its call on the heap. */
+    @Test
+    void unreadShortResponsesStopTheReading() {
+        var ok = ReadOnlyHttp2Headers.serverHeaders(false, HttpResponseStatus.OK.codeAsText());
+        handler = exchange -> exchange.writeHeaders(ok, true);
+        client.setSocketFull(true);
+        for (int first = 1; first < 600; first += 100) {
+            List<Integer> ids =
+                    IntStream.range(first, first + 100).mapToObj(n -> 2 * n + 1).toList();
+            client.send(ids.stream().map(TestConnection::call).collect(Collectors.joining()));
+            client.send(ids.stream().map(Http2GuardsTest::cancel).collect(Collectors.joining()));
+        }
+        assertThat(client.config().isAutoRead()).isFalse();
+
+        client.setSocketFull(false);
+        assertThat(client.config().isAutoRead()).isTrue();
     }
 }
