@@ -3,6 +3,8 @@ package io.jangada.kv;
 import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 
+import java.util.function.LongPredicate;
+
 /**
  * Limits the result of one request. A budget never changes what a command does to the store, or
  * whether the store refuses it, so members may apply the same command with different budgets.
@@ -75,6 +77,20 @@ public final class ResultBudget {
      */
     public ResultBudget rescanAbove(long keys) {
         meter.rescanAbove(keys);
+        return this;
+    }
+
+    /**
+     * Saves a {@linkplain #streamAbove streamed} range without values its second scan, if it is in
+     * key order and the first list of a read. The list keeps its keys, without their shared
+     * prefixes, for as long as {@code reserve} grants the heap, whatever {@link #rescanAbove} says.
+     * After a refusal it keeps nothing, and scans again when it is read.
+     *
+     * @param reserve receives the list's whole size in bytes before it grows, on the reading thread
+     * @return this budget
+     */
+    public ResultBudget keepKeysWhile(LongPredicate reserve) {
+        meter.keepKeysWhile(reserve);
         return this;
     }
 

@@ -265,6 +265,10 @@ final class EngineTwinTest {
                 default -> {}
             }
             if (random.nextBoolean()) {
+                boolean granted = random.nextBoolean();
+                ofDisk.keepKeysWhile(_ -> granted);
+            }
+            if (random.nextBoolean()) {
                 // Pages have one or two pairs, and 64 of them hold every sorted range.
                 ofDisk.limitSortedKeys(random.nextBoolean() ? 0 : random.nextInt(12))
                         .sortInPasses();

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -136,6 +137,32 @@ final class StoredPairsTest {
         assertThatThrownBy(() -> pairs.keySize(0)).isInstanceOf(IllegalStateException.class);
         collectAllGarbage(disk);
         assertThat(engine.keys(Table.VALUES)).isEmpty();
+    }
+
+    @Test
+    void firstListWithoutValuesKeepsItsKeysInTheGrantedHeap() {
+        fill(600);
+        Txn twice = txn(ALL.withKeysOnly(), ALL.withKeysOnly());
+        List<Long> grants = new ArrayList<>();
+        TxnResult result = (TxnResult) disk.txn(twice, rescanning().keepKeysWhile(grants::add));
+        engine.calls.clear();
+
+        assertThat(result.results().getFirst()).isEqualTo(heap.range(ALL.withKeysOnly()));
+        assertThat(engine.calls).isEmpty();
+        assertThat(pairsOf(result.results().getFirst()).heapBytes()).isLessThan(grants.getLast());
+        assertThat(pairsOf(result.results().getLast()).scanBytes()).isPositive();
+    }
+
+    @Test
+    void listThatOutgrowsItsGrantIsScannedAgain() {
+        fill(200);
+        List.of(heap, disk)
+                .forEach(store -> apply(store, StoreFixtures.put("k3" + "0".repeat(10_000), "")));
+        Result result =
+                disk.range(ALL.withKeysOnly(), streaming().keepKeysWhile(bytes -> bytes < 200_000));
+
+        assertThat(pairsOf(result).heapBytes()).isLessThan(1_000);
+        assertThat(result).isEqualTo(heap.range(ALL.withKeysOnly()));
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.jangada.kv.internal.mvcc.Ranges;
 import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.record.ApiAccess;
+import io.jangada.kv.internal.record.PackedKeys;
 import io.jangada.kv.internal.record.PackedVersions.Numbers;
 import io.jangada.kv.internal.record.PairSizes;
 import io.jangada.kv.internal.record.StoredVersion;
@@ -36,8 +37,13 @@ final class StoredPairCollector implements PairCollector {
     /** The scan that finds the versions; null if they come from elsewhere. */
     private final @Nullable RangeScan scan;
 
-    /** Null once the versions are only counted. */
+    /** Whether the versions move to {@link #keys} once the result is streamed. */
+    private final boolean packsKeys;
+
+    /** Both are null once the versions are only counted. */
     private @Nullable VersionList list;
+
+    private @Nullable PackedKeys keys;
 
     /** The pairs that the budget has counted. */
     private PairSizes counted;
@@ -59,6 +65,11 @@ final class StoredPairCollector implements PairCollector {
         this.budget = budget;
         this.keysOnly = keysOnly;
         this.scan = scan;
+        this.packsKeys =
+                keysOnly
+                        && scan != null
+                        && !scan.range().span().isSingleKey()
+                        && budget.mayKeepKeys();
         this.counted = new PairSizes(keysOnly);
         this.candidates = new PairSizes(keysOnly);
         this.list = new VersionList(reader);
@@ -67,11 +78,27 @@ final class StoredPairCollector implements PairCollector {
     @Override
     public void add(KeyVersion version) {
         counted.add(Numbers.of((StoredVersion) version));
-        if (scan != null && budget.isRescanning()) {
+        if (packsKeys && budget.isStreaming()) {
+            pack((StoredVersion) version);
+        } else if (scan != null && budget.isRescanning()) {
             list = null;
         }
         if (list != null) {
             list.add((StoredVersion) version, budget.isStreaming() && !keepsKeys(list));
+        }
+    }
+
+    private void pack(StoredVersion version) {
+        if (list != null) {
+            keys = new PackedKeys();
+            for (int index = 0; index < list.size(); index++) {
+                keys.add(list.version(index));
+            }
+            list = null;
+        }
+        if (keys != null) {
+            keys.add(version);
+            keys = budget.tryKeepKeys(keys.heapBytes()) ? keys : null;
         }
     }
 
@@ -183,6 +210,9 @@ final class StoredPairCollector implements PairCollector {
     }
 
     private VersionIndex index(EngineVersionReader pinned, RevisionPin pin) {
+        if (keys != null) {
+            return keys;
+        }
         if (list == null) {
             return new RescannedVersions(pages(pinned), count(), pinned, pin);
         }

@@ -1,12 +1,17 @@
 package io.jangada.kv.internal.mvcc;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.engine.EngineException;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /** Counts a result while it is built, against the limits that {@link ResultBudget} describes. */
@@ -18,6 +23,8 @@ public final class ResultMeter {
 
     /** A range that uses the index may pass a block of deleted keys for each live one. */
     private static final int HEADS_PER_INDEXED_KEY = 128;
+
+    private static final long KEPT_BYTES_STEP = 64 << 10;
 
     private final long bytesMax;
     private final long keysMax;
@@ -38,6 +45,8 @@ public final class ResultMeter {
     private boolean forCommand;
     private boolean exceedsOnCorruption;
     private boolean exemptsIndexedKeys;
+    private @Nullable LongPredicate reserveKeys;
+    private long reservedKeyBytes;
 
     /** The one given revision that ranges may read through the index; 0 until the first does. */
     private long indexedRevision;
@@ -61,6 +70,24 @@ public final class ResultMeter {
 
     public void rescanAbove(long keys) {
         rescanKeys = requireNotNegative("keys", keys);
+    }
+
+    public void keepKeysWhile(LongPredicate reserve) {
+        reserveKeys = reserve;
+    }
+
+    /** Whether a list that starts now may ask {@link #tryKeepKeys}. */
+    public boolean mayKeepKeys() {
+        return reserveKeys != null && !forCommand && keys == 0;
+    }
+
+    /** Returns whether that list may take {@code heapBytes} in all. */
+    public boolean tryKeepKeys(long heapBytes) {
+        if (heapBytes > reservedKeyBytes
+                && requireNonNull(reserveKeys).test(heapBytes + KEPT_BYTES_STEP)) {
+            reservedKeyBytes = heapBytes + KEPT_BYTES_STEP;
+        }
+        return heapBytes <= reservedKeyBytes;
     }
 
     public void limitSortedKeys(long keysMax) {

@@ -39,6 +39,9 @@ final class KvRead {
     /** What a result on disk keeps of each pair; see {@link StoredPairs}. */
     private static final int INDEX_BYTES_PER_KEY = 16;
 
+    /** A list keeps its keys while all responses take at most this fraction of their memory. */
+    private static final int KEPT_KEYS_DIVISOR = 3;
+
     private final KvResponder responder;
     private final CallContext call;
     private final Operation operation;
@@ -115,8 +118,19 @@ final class KvRead {
         }
         try (Reservation keys = call.memory().client().newReservation(MemoryKind.RESPONSES)) {
             keys.forceResize(ResultSizeLimits.UNRESERVED_KEYS * INDEX_BYTES_PER_KEY);
-            return execute(store, budget, mayBlock);
+            return execute(store, budget.keepKeysWhile(bytes -> tryGrow(keys, bytes)), mayBlock);
         }
+    }
+
+    /** Kept keys only save time, so they get no memory that other responses may soon need. */
+    private boolean tryGrow(Reservation keys, long bytes) {
+        long growth = bytes - keys.bytes();
+        if (growth <= 0) {
+            return true;
+        }
+        long used = memory().usedBytes(MemoryKind.RESPONSES);
+        long room = used + memory().freeBytes(MemoryKind.RESPONSES);
+        return used + growth <= room / KEPT_KEYS_DIVISOR && keys.tryResize(bytes);
     }
 
     private @Nullable Result execute(Store store, ResultBudget budget, boolean mayBlock) {

@@ -169,6 +169,31 @@ final class KvOnDiskTest {
         assertThat(kv.deleteRange(delete).getPrevKvs(0).getValue().equals(VALUE)).isTrue();
     }
 
+    /** The keys take more than a scan has without asking. */
+    @Test
+    void listWithoutValuesIsScannedOnce() {
+        for (int batch = 0; batch < 10; batch++) {
+            TxnRequest.Builder puts = TxnRequest.newBuilder();
+            for (int i = 0; i < 100; i++) {
+                puts.addSuccessBuilder()
+                        .setRequestPut(SessionCalls.put("many/" + batch + i + "k".repeat(800), ""));
+            }
+            kv.txn(puts.build());
+        }
+        RangeRequest.Builder list =
+                RangeRequest.newBuilder()
+                        .setKey(text("many/"))
+                        .setRangeEnd(text("many0"))
+                        .setKeysOnly(true);
+        List<KeyValue> expected = kv.range(list.clone().setKeysOnly(false).build()).getKvsList();
+        int before = engine.diskReads();
+        assertThat(kv.range(list.clone().setMaxModRevision(1).build()).getKvsCount()).isZero();
+        int oneScan = engine.diskReads() - before;
+
+        assertThat(kv.range(list.build()).getKvsList()).hasSize(1_000).isEqualTo(expected);
+        assertThat(engine.diskReads()).isEqualTo(before + 2 * oneScan);
+    }
+
     @Test
     void rangeStreamSendsVeryLargeChunksInPieces() {
         ByteString value = text("w".repeat(1_400_000));
