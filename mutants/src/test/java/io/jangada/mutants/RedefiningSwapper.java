@@ -7,8 +7,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
+import java.lang.classfile.ClassTransform;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.MethodTransform;
+import java.lang.classfile.attribute.RecordAttribute;
+import java.lang.classfile.attribute.RecordComponentInfo;
+import java.lang.classfile.attribute.SignatureAttribute;
 import java.lang.constant.ConstantDescs;
 import java.lang.instrument.ClassDefinition;
 import java.lang.instrument.Instrumentation;
@@ -51,8 +55,8 @@ record RedefiningSwapper(Instrumentation instrumentation) implements MutantSwapp
             }
 
             Class<?> type = initialize(loader, name);
-            originals.add(new ClassDefinition(type, original));
-            mutations.add(new ClassDefinition(type, mutated));
+            originals.add(definition(type, original));
+            mutations.add(definition(type, mutated));
         }
         try {
             redefine(mutations);
@@ -94,6 +98,30 @@ record RedefiningSwapper(Instrumentation instrumentation) implements MutantSwapp
         } catch (ClassNotFoundException missing) {
             throw new IllegalStateException(missing);
         }
+    }
+
+    /** A type annotation of a record component corrupts the redefined class (JDK-8376185). */
+    private static ClassDefinition definition(Class<?> type, byte[] classFile) {
+        ClassFile files = ClassFile.of();
+        ClassTransform transform =
+                (builder, part) ->
+                        builder.with(
+                                part instanceof RecordAttribute record
+                                        ? withoutAnnotations(record)
+                                        : part);
+        return new ClassDefinition(type, files.transformClass(files.parse(classFile), transform));
+    }
+
+    private static RecordAttribute withoutAnnotations(RecordAttribute record) {
+        List<RecordComponentInfo> components = new ArrayList<>();
+        for (RecordComponentInfo each : record.components()) {
+            var signature =
+                    each.attributes().stream()
+                            .filter(SignatureAttribute.class::isInstance)
+                            .toList();
+            components.add(RecordComponentInfo.of(each.name(), each.descriptor(), signature));
+        }
+        return RecordAttribute.of(components);
     }
 
     private void redefine(List<ClassDefinition> definitions) {
