@@ -349,7 +349,7 @@ public final class GrpcTransport implements Transport {
         boolean terminated =
                 groups.isEmpty()
                         || loops.awaitHandshakeLoop(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        terminated &= closeServer();
+        terminated &= closeServerAndAwaitChannels();
         terminated &= sockets.shutdown(Duration.ofSeconds(CLOSE_TIMEOUT_SECONDS));
         if (!terminated) {
             warnings.warn(
@@ -357,11 +357,17 @@ public final class GrpcTransport implements Transport {
         }
     }
 
-    private boolean closeServer() {
+    private boolean closeServerAndAwaitChannels() {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_TIMEOUT_SECONDS);
         try {
-            return server == null
-                    || server.shutdownNow()
-                            .awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            boolean ended =
+                    server == null
+                            || server.shutdownNow()
+                                    .awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            for (ConnectionGroup group : groups.values()) {
+                ended &= group.awaitClosed(deadlineNanos);
+            }
+            return ended;
         } catch (InterruptedException ignored) {
             Thread.currentThread().interrupt();
             return false;

@@ -77,4 +77,14 @@ public final class ConnectionGroup {
     public void close() {
         connections.values().forEach(OutboundConnection::close);
     }
+
+    /** Returns whether all connections have ended by a deadline on {@link System#nanoTime}. */
+    public boolean awaitClosed(long deadlineNanos) throws InterruptedException {
+        for (OutboundConnection connection : connections.values()) {
+            if (!connection.awaitClosed(deadlineNanos - System.nanoTime())) {
+                return false;
+            }
+        }
+        return true;
+    }
 }

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
@@ -56,6 +57,9 @@ final class HandshakeOffloader implements ServerInterceptor {
             try {
                 step.run();
             } catch (RuntimeException | Error failure) {
+                if (failure instanceof RejectedExecutionException && call.isCancelled()) {
+                    return; // The transport has closed, and the call's event loop has ended.
+                }
                 try {
                     call.close(Status.UNKNOWN.withCause(failure), new Metadata());
                 } catch (IllegalStateException alreadyClosed) {

@@ -83,6 +83,9 @@ public final class OutboundConnection {
     // Read by the socket's loop.
     private volatile @Nullable Attempt attempt;
 
+    // Read by the thread that closes the transport.
+    private volatile @Nullable ManagedChannel lastChannel;
+
     // Read by every sender.
     private volatile boolean refused;
 
@@ -228,6 +231,14 @@ public final class OutboundConnection {
         });
     }
 
+    /**
+     * Waits until {@link #close} has ended the channel, which needs the socket's loop until then.
+     */
+    boolean awaitClosed(long timeoutNanos) throws InterruptedException {
+        ManagedChannel channel = lastChannel;
+        return channel == null || channel.awaitTermination(timeoutNanos, TimeUnit.NANOSECONDS);
+    }
+
     private void runOnHandshakeLoop(Runnable task) {
         loops.runOn(loops.handshake(), task);
     }
@@ -259,6 +270,7 @@ public final class OutboundConnection {
             return;
         }
         attempt = next;
+        lastChannel = next.channel;
         next.call.start(next, hello());
         next.call.request(1);
         schedule(next::onConnectTimeout, limits.connectTimeout().toNanos());

@@ -208,6 +208,10 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
     @Override
     public ServerCall.Listener<FrameBatch> startCall(
             ServerCall<FrameBatch, FrameBatch> call, Metadata headers) {
+        if (closed) {
+            // The call has waited for the handshake loop, and ends with the server.
+            return new ServerCall.Listener<>() {};
+        }
         return switch (helloExchange.verify(headers, peerCertificate(call))) {
             case HelloExchange.Refused refused -> refuse(call, refused);
             case HelloExchange.Accepted accepted -> {

@@ -247,6 +247,13 @@ class PeerServiceTest {
     }
 
     @Test
+    void closedServiceRecordsNoHello() {
+        service.close();
+        openStream(new Call());
+        assertThat(b.incarnations).isEmpty();
+    }
+
+    @Test
     void closedServiceDeliversNothing() throws IOException {
         ServerCall.Listener<FrameBatch> stream = openStream(new Call());
         service.close();
