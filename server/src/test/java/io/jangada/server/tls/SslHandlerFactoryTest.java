@@ -23,6 +23,9 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ImmediateExecutor;
 
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -34,6 +37,8 @@ import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -345,6 +350,42 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
                 .noneMatch(suite -> suite.startsWith("TLS_RSA_"));
         protocols = List.of("TLSv1.3");
         assertThat(connect(old, port()).isServed()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "P256, TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+        "RSA, " + ECDSA_GCM,
+        "RSA, TLS_AES_256_GCM_SHA384"
+    })
+    void servesTls13WhenNoSuiteOfTls12FitsTheKey(Kind kind, String suite) throws Exception {
+        issue("server", kind);
+        issue("caller", kind);
+        suites = List.of("TLS_AES_128_GCM_SHA256", suite);
+        assertServed(connect(dialer(), port()), nativeTls);
+        protocols = List.of("TLSv1.2");
+        suites = List.of(kind == Kind.RSA ? ECDSA_GCM : suite);
+        assertThat(connect(jdkClient(), port()).isServed()).isFalse();
+    }
+
+    /** OpenSSL and kubeadm write keys as SEC 1 and PKCS #1. */
+    @ParameterizedTest
+    @EnumSource(names = {"P256", "RSA"})
+    void servesKeysInTraditionalFormats(Kind kind) throws Exception {
+        PrivateKeyInfo key = PrivateKeyInfo.getInstance(issue("server", kind).key().getEncoded());
+        ASN1Encodable bare = key.parsePrivateKey();
+        if (kind == Kind.P256) {
+            bare =
+                    new ECPrivateKey(
+                            256,
+                            ECPrivateKey.getInstance(bare).getKey(),
+                            key.getPrivateKeyAlgorithm().getParameters());
+        }
+        try (PemWriter pem = new PemWriter(Files.newBufferedWriter(file("server.key")))) {
+            String type = kind == Kind.RSA ? "RSA PRIVATE KEY" : "EC PRIVATE KEY";
+            pem.writeObject(new PemObject(type, bare.toASN1Primitive().getEncoded()));
+        }
+        assertServed(connect(dialer(), port()), nativeTls);
     }
 
     @ParameterizedTest
