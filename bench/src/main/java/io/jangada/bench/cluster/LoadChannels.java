@@ -11,7 +11,7 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 /**
  * Opens the connections that carry measured load. The load generator shares the cores with the
  * members, so these connections do as little as gRPC allows: all use one event loop, which also
- * runs the callbacks, and none keeps requests for a retry. A callback must not block.
+ * runs the callbacks. A callback must not block.
  */
 final class LoadChannels {
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
@@ -29,7 +29,6 @@ final class LoadChannels {
                 builder.eventLoopGroup(EVENT_LOOP)
                         .channelType(EpollSocketChannel.class)
                         .directExecutor()
-                        .disableRetry()
                         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                         .build();
         try {

@@ -388,11 +388,21 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Opens one of the {@link LoadChannels} to member {@code index} and waits until it is
-     * connected. The caller shuts it down.
+     * Opens one of the {@link LoadChannels}, which keeps no requests for a retry, to member {@code
+     * index} and waits until it is connected. The caller shuts it down.
      */
     public ManagedChannel connectForLoad(int index) {
-        return LoadChannels.connect(channelBuilder(index));
+        return LoadChannels.connect(channelBuilder(index).disableRetry());
+    }
+
+    /**
+     * Opens a channel that uses the connected members in turn, as etcd's Go client does. It repeats
+     * only the calls that no member has read. The caller shuts it down.
+     */
+    public ManagedChannel connectToAll() {
+        return LoadChannels.connect(
+                NettyChannelBuilder.forTarget(LoopbackResolver.target(clientPorts), credentials)
+                        .defaultLoadBalancingPolicy("round_robin"));
     }
 
     /** Opens a new connection to member {@code index}; the caller shuts it down. */

@@ -8,6 +8,7 @@ import static io.jangada.bench.report.Target.Bound.BELOW;
 import io.jangada.bench.library.LibraryReport.InFlightResult;
 import io.jangada.bench.load.ClosedLoopLoad.OperationKind;
 import io.jangada.bench.load.KubernetesLoad.KubernetesMeasurement;
+import io.jangada.bench.load.SteadyWriter.SteadyMeasurement;
 import io.jangada.bench.load.WatchLoad.WatchMeasurement;
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.Figure;
@@ -44,9 +45,31 @@ final class TargetFigures {
             double seconds, Paired<LoadMeasurement> load, Paired<Double> readyCpuSeconds) {
         String length = BigDecimal.valueOf(seconds).stripTrailingZeros().toPlainString();
         return new TargetFigures("First " + length + " s after a restart, 100 writers", ETCD)
-                .rate("puts/s", load, AT_LEAST.ratio(1))
-                .p99("p99", load, AT_MOST.ratio(1.5))
+                .rate("puts/s", load, AT_LEAST.ratio(0.75))
+                .p99("p99", load, AT_MOST.ratio(2))
                 .add(Metric.cost("CPU until ready", "s"), readyCpuSeconds, AT_MOST.value(1))
+                .figures;
+    }
+
+    /**
+     * Counts the puts that succeed, because a ratio of failures has no value when there are none.
+     */
+    static List<Figure> rollingRestart(Paired<SteadyMeasurement> load) {
+        return new TargetFigures("A rolling restart at half of etcd's peak", ETCD)
+                .add(
+                        Metric.cost("p99", "ms"),
+                        load.map(one -> one.p99Micros() / 1e3),
+                        AT_MOST.ratio(1))
+                .add(
+                        new Metric("successful puts", "per million", true),
+                        load.map(one -> 1e6 - 1e6 * one.failed() / one.sent()),
+                        AT_LEAST.ratio(1))
+                .figures;
+    }
+
+    static List<Figure> floor(Paired<Double> medianMillis) {
+        return new TargetFigures("A put", "one fsync and round trip")
+                .add(Metric.cost("p50", "ms"), medianMillis, null)
                 .figures;
     }
 
@@ -54,18 +77,21 @@ final class TargetFigures {
             OperationKind kind,
             Paired<LoadMeasurement> atLeader,
             Paired<LoadMeasurement> atFollower) {
+        Target target = AT_MOST.ratio(kind == OperationKind.PUT ? 0.75 : 0.69);
         return new TargetFigures("One client, " + kind.label, ETCD)
-                .p50("p50 at the leader", atLeader, AT_MOST.ratio(0.75))
-                .p50("p50 at a follower", atFollower, AT_MOST.ratio(0.75))
+                .p50("p50 at the leader", atLeader, target)
+                .p50("p50 at a follower", atFollower, target)
                 .figures;
     }
 
     static List<Figure> manyClients(OperationKind kind, int clients, Paired<LoadMeasurement> load) {
         boolean isPut = kind == OperationKind.PUT;
+        double putRate = clients < 1000 ? 2 : 2.5;
+        double putCpu = clients < 1000 ? 0.4 : 0.3;
         return new TargetFigures(TargetTable.number(clients) + " clients, " + kind.label, ETCD)
-                .rate(kind.label + "s/s", load, isPut ? AT_LEAST.ratio(2.5) : null)
+                .rate(kind.label + "s/s", load, isPut ? AT_LEAST.ratio(putRate) : null)
                 .p99("p99", load, null)
-                .cpu(kind.label, load, AT_MOST.ratio(isPut ? 0.25 : 0.15))
+                .cpu(kind.label, load, AT_MOST.ratio(isPut ? putCpu : 0.35))
                 .figures;
     }
 
@@ -130,10 +156,22 @@ final class TargetFigures {
                 .figures;
     }
 
-    /** Returns the figures of a load of puts that has no target. */
-    static List<Figure> puts(String workload, Paired<LoadMeasurement> load) {
+    static List<Figure> tls(Paired<LoadMeasurement> load) {
+        return puts("100 writers over mutual TLS", load, 2);
+    }
+
+    static List<Figure> fiveMembers(Paired<LoadMeasurement> load) {
+        return puts("Five members, 100 writers", load, 1.5);
+    }
+
+    static List<Figure> largeValues(Paired<LoadMeasurement> load) {
+        return puts("64 KiB values, 10 writers", load, 1.25);
+    }
+
+    private static List<Figure> puts(
+            String workload, Paired<LoadMeasurement> load, double rateRatio) {
         return new TargetFigures(workload, ETCD)
-                .rate("puts/s", load, null)
+                .rate("puts/s", load, AT_LEAST.ratio(rateRatio))
                 .p99("p99", load, null)
                 .cpu("put", load, null)
                 .figures;

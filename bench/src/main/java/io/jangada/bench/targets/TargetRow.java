@@ -9,7 +9,9 @@ import java.util.Set;
 /** The rows that {@code bench targets} can run, in the order of the table. */
 public enum TargetRow {
     START,
+    ROLLING_RESTART,
     PUT_1,
+    FLOOR,
     GET_1,
     PUT_100,
     PUT_1000,
@@ -21,6 +23,7 @@ public enum TargetRow {
     CLI,
     LIBRARY,
     KUBERNETES,
+    TLS,
     FIVE_MEMBERS,
     LARGE_VALUES;
 

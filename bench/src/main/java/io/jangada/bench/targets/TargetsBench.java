@@ -19,6 +19,8 @@ import io.jangada.bench.report.Figure;
 import io.jangada.bench.report.LoadMeasurement;
 import io.jangada.bench.report.Paired;
 import io.jangada.bench.scenario.FailoverBench;
+import io.jangada.bench.scenario.LatencyFloor;
+import io.jangada.bench.scenario.RollingRestartBench;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,6 +91,7 @@ public final class TargetsBench {
         }
         attempt("library", () -> row(TargetRow.LIBRARY, this::library));
         withOwnClusters(TargetRow.KUBERNETES, 3, true, this::kubernetes);
+        withOwnClusters(TargetRow.TLS, 3, true, this::tls);
         withOwnClusters(TargetRow.FIVE_MEMBERS, 5, false, this::fiveMembers);
         withOwnClusters(TargetRow.LARGE_VALUES, 3, false, this::largeValues);
         progress("finished");
@@ -118,8 +121,8 @@ public final class TargetsBench {
 
     private void withClusters(String name, int members, boolean tls, ClusterPairBody body)
             throws IOException, InterruptedException {
-        var certificates = tls ? BenchCertificates.create(directory.resolve("certificates")) : null;
         Path data = Files.createDirectory(directory.resolve(name));
+        var certificates = tls ? BenchCertificates.create(data.resolve("certificates")) : null;
         progress("starting " + members + " members of each product in " + data);
         try (var ours = ProcessCluster.start(ServerProduct.JANGADA, data, members, certificates);
                 var theirs =
@@ -164,12 +167,14 @@ public final class TargetsBench {
         ClosedLoopLoad b = fillAndWarmUp(theirs);
         ClosedLoopLoad a = fillAndWarmUp(ours);
         row(TargetRow.PUT_1, () -> oneClient(a, b, PUT));
+        row(TargetRow.FLOOR, () -> floor(a));
         row(TargetRow.GET_1, () -> oneClient(a, b, GET));
         row(TargetRow.PUT_100, () -> manyClients(a, b, PUT, 100));
         row(TargetRow.PUT_1000, () -> manyClients(a, b, PUT, 1000));
         row(TargetRow.GET_100, () -> manyClients(a, b, GET, 100));
         row(TargetRow.GET_1000, () -> manyClients(a, b, GET, 1000));
         row(TargetRow.WATCH, () -> TargetFigures.watch(pairs(ours, theirs, this::watch)));
+        row(TargetRow.ROLLING_RESTART, () -> rollingRestart(ours, b));
         row(TargetRow.START, () -> start(a, b));
         verify(a, b);
         var failover =
@@ -181,6 +186,26 @@ public final class TargetsBench {
             throws IOException, InterruptedException {
         return TargetFigures.oneClient(
                 kind, measure(a, b, kind, 1, true), measure(a, b, kind, 1, false));
+    }
+
+    private List<Figure> floor(ClosedLoopLoad load) throws IOException, InterruptedException {
+        return TargetFigures.floor(
+                pairs(
+                        true,
+                        false,
+                        isPut ->
+                                isPut
+                                        ? load.run(PUT, 1, true, lengths.seconds).p50Micros() / 1e3
+                                        : LatencyFloor.medianMillis(directory, lengths.seconds)));
+    }
+
+    private List<Figure> rollingRestart(ProcessCluster ours, ClosedLoopLoad theirs)
+            throws IOException, InterruptedException {
+        double rate = theirs.run(PUT, 1000, false, lengths.seconds).rate() / 2;
+        progress(BenchOutput.format("half of etcd's peak is %,.0f puts/s", rate));
+        var bench = new RollingRestartBench(rate, lengths.startSeconds);
+        // A second measurement would begin with the cold members that the first leaves.
+        return TargetFigures.rollingRestart(Paired.measure(1, ours, theirs.cluster(), bench::run));
     }
 
     private List<Figure> manyClients(
@@ -310,22 +335,25 @@ public final class TargetsBench {
                 () -> TargetFigures.kubernetes(pairs(a, b, load -> load.run(lengths.seconds))));
     }
 
+    private void tls(ProcessCluster ours, ProcessCluster theirs)
+            throws IOException, InterruptedException {
+        ClosedLoopLoad a = new ClosedLoopLoad(ours, lengths.keys);
+        ClosedLoopLoad b = new ClosedLoopLoad(theirs, lengths.keys);
+        row(TargetRow.TLS, () -> TargetFigures.tls(warmUpAndPut(a, b, 100)));
+    }
+
     private void fiveMembers(ProcessCluster ours, ProcessCluster theirs)
             throws IOException, InterruptedException {
         ClosedLoopLoad a = new ClosedLoopLoad(ours, lengths.keys);
         ClosedLoopLoad b = new ClosedLoopLoad(theirs, lengths.keys);
-        row(
-                TargetRow.FIVE_MEMBERS,
-                () -> TargetFigures.puts("Five members, 100 writers", warmUpAndPut(a, b, 100)));
+        row(TargetRow.FIVE_MEMBERS, () -> TargetFigures.fiveMembers(warmUpAndPut(a, b, 100)));
     }
 
     private void largeValues(ProcessCluster ours, ProcessCluster theirs)
             throws IOException, InterruptedException {
         ClosedLoopLoad a = new ClosedLoopLoad(ours, LARGE_KEYS, LARGE_VALUE_BYTES);
         ClosedLoopLoad b = new ClosedLoopLoad(theirs, LARGE_KEYS, LARGE_VALUE_BYTES);
-        row(
-                TargetRow.LARGE_VALUES,
-                () -> TargetFigures.puts("64 KiB values, 10 writers", warmUpAndPut(a, b, 10)));
+        row(TargetRow.LARGE_VALUES, () -> TargetFigures.largeValues(warmUpAndPut(a, b, 10)));
     }
 
     private Paired<LoadMeasurement> warmUpAndPut(ClosedLoopLoad a, ClosedLoopLoad b, int writers)

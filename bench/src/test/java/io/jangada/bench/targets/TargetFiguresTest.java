@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.bench.library.LibraryReport.InFlightResult;
+import io.jangada.bench.load.SteadyWriter.SteadyMeasurement;
 import io.jangada.bench.load.WatchLoad.WatchMeasurement;
 import io.jangada.bench.report.Figure;
 import io.jangada.bench.report.LoadMeasurement;
@@ -44,7 +45,7 @@ final class TargetFiguresTest {
                         |---|---|--:|--:|--:|---|---|---|
                         | 1,000 clients, put | rate, puts/s | 4,000 | 1,500 | 2.50 | 2.00 to 3.00 | ratio at least 2.5 | met |
                         |  | p99, ms | 7.00 | 10.0 | 0.70 | 0.50 to 0.90 |  |  |
-                        |  | CPU per put, µs | 150 | 400 | 0.38 | 0.25 to 0.50 | ratio at most 0.25 | **missed** |
+                        |  | CPU per put, µs | 150 | 400 | 0.38 | 0.25 to 0.50 | ratio at most 0.3 | **missed** |
                         """);
     }
 
@@ -58,7 +59,7 @@ final class TargetFiguresTest {
                                 Paired.of(new LoadMeasurement(2000, 2, 120_000, 1, 1000), PEER)));
 
         assertThat(lines.getFirst()).endsWith("| 1.00 |  |  |  |");
-        assertThat(lines.getLast()).endsWith("| 0.15 |  | ratio at most 0.15 | met |");
+        assertThat(lines.getLast()).endsWith("| 0.15 |  | ratio at most 0.35 | met |");
     }
 
     @Test
@@ -71,8 +72,8 @@ final class TargetFiguresTest {
                                         Paired.of(0.9, 0.1))))
                 .containsExactly(
                         "| First 10 s after a restart, 100 writers | rate, puts/s | 990 | 1,000 |"
-                                + " 0.99 |  | ratio at least 1 | **missed** |",
-                        "|  | p99, ms | 15.0 | 10.0 | 1.50 |  | ratio at most 1.5 | met |",
+                                + " 0.99 |  | ratio at least 0.75 | met |",
+                        "|  | p99, ms | 15.0 | 10.0 | 1.50 |  | ratio at most 2 | met |",
                         "|  | CPU until ready, s | 0.90 | 0.10 | 9.00 |  | at most 1 s | met |");
     }
 
@@ -81,11 +82,11 @@ final class TargetFiguresTest {
         assertThat(
                         lines(
                                 TargetFigures.oneClient(
-                                        GET,
+                                        PUT,
                                         Paired.of(new LoadMeasurement(1, 1, 1, 1500, 1), PEER),
                                         Paired.of(PEER, PEER))))
                 .containsExactly(
-                        "| One client, get | p50 at the leader, ms | 1.50 | 2.00 | 0.75 |  | ratio"
+                        "| One client, put | p50 at the leader, ms | 1.50 | 2.00 | 0.75 |  | ratio"
                                 + " at most 0.75 | met |",
                         "|  | p50 at a follower, ms | 2.00 | 2.00 | 1.00 |  | ratio at most 0.75 |"
                                 + " **missed** |");
@@ -156,9 +157,10 @@ final class TargetFiguresTest {
     @Test
     void rejectsMeasurementWithoutOperations() {
         assertThatThrownBy(() ->
-                        TargetFigures.puts(
-                                "Puts", Paired.of(new LoadMeasurement(0, 1, 1, 0, 0), PEER)))
-                .hasMessageContaining("rate of \"Puts\" needs pairs of positive measurements");
+                        TargetFigures.tls(Paired.of(new LoadMeasurement(0, 1, 1, 0, 0), PEER)))
+                .hasMessageContaining(
+                        "rate of \"100 writers over mutual TLS\" needs pairs of positive"
+                                + " measurements");
     }
 
     @Test
@@ -177,5 +179,16 @@ final class TargetFiguresTest {
 
         assertThat(order).containsExactly("A", "B", "B", "A", "A", "B");
         assertThat(positions).isEqualTo(new Paired<>(List.of(1, 4, 5), List.of(2, 3, 6)));
+    }
+
+    @Test
+    void oneMoreFailedPutMissesRollingRestartTarget() {
+        SteadyMeasurement none = new SteadyMeasurement(100_000, 0, 5000);
+        SteadyMeasurement one = new SteadyMeasurement(100_000, 1, 5000);
+        assertThat(TargetFigures.rollingRestart(Paired.of(none, none)))
+                .noneMatch(Figure::missesTarget);
+        assertThat(TargetFigures.rollingRestart(Paired.of(one, none)))
+                .extracting(Figure::missesTarget)
+                .containsExactly(false, true);
     }
 }

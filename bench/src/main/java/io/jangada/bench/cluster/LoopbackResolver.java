@@ -1,0 +1,73 @@
+package io.jangada.bench.cluster;
+
+import io.grpc.EquivalentAddressGroup;
+import io.grpc.NameResolver;
+import io.grpc.NameResolverProvider;
+import io.grpc.NameResolverRegistry;
+import io.grpc.StatusOr;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Resolves a gRPC target to several ports on loopback, so that one channel balances over them. */
+final class LoopbackResolver extends NameResolverProvider {
+    private static final String SCHEME = "loopback";
+
+    static {
+        NameResolverRegistry.getDefaultRegistry().register(new LoopbackResolver());
+    }
+
+    private LoopbackResolver() {}
+
+    static String target(List<Integer> ports) {
+        return ports.stream()
+                .map(String::valueOf)
+                .collect(Collectors.joining(",", SCHEME + ":///", ""));
+    }
+
+    @Override
+    public NameResolver newNameResolver(URI target, NameResolver.Args arguments) {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        List<EquivalentAddressGroup> members =
+                Stream.of(target.getPath().substring(1).split(",", -1))
+                        .map(port -> new InetSocketAddress(loopback, Integer.parseInt(port)))
+                        .map(EquivalentAddressGroup::new)
+                        .toList();
+        return new NameResolver() {
+            @Override
+            public String getServiceAuthority() {
+                return loopback.getHostAddress();
+            }
+
+            @Override
+            public void start(Listener2 listener) {
+                listener.onResult(
+                        ResolutionResult.newBuilder()
+                                .setAddressesOrError(StatusOr.fromValue(members))
+                                .build());
+            }
+
+            @Override
+            public void shutdown() {}
+        };
+    }
+
+    @Override
+    public String getDefaultScheme() {
+        return SCHEME;
+    }
+
+    @Override
+    protected boolean isAvailable() {
+        return true;
+    }
+
+    @Override
+    protected int priority() {
+        return 0;
+    }
+}
