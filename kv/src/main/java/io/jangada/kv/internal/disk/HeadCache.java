@@ -83,7 +83,10 @@ public final class HeadCache {
     /** The value of {@code version}, if it is cached. */
     @Nullable Value value(StoredVersion version) {
         HeadBucket bucket = bucket(slotOf(version.key()));
-        StoredVersion head = bucket.valueBytes() == 0 ? null : head(bucket, version.key());
+        int entry =
+                bucket.valueBytes() == 0 ? -1 : bucket.find(ApiAccess.get().bytes(version.key()));
+        StoredVersion head =
+                entry < 0 || bucket.value(entry) == null ? null : head(bucket, version.key());
         return head != null && head.id() == version.id() ? head.value() : null;
     }
 
