@@ -638,7 +638,17 @@ public final class Member<R> {
 
     /** Returns the part that does one kind of the write-ahead log's I/O. */
     public Part disk(Lane lane) {
-        return () -> journal.turn(lane);
+        return new Part() {
+            @Override
+            public boolean turn() {
+                return journal.turn(lane);
+            }
+
+            @Override
+            public long patience(long usual) {
+                return journal.patience(lane, usual);
+            }
+        };
     }
 
     /** Returns the part that applies committed entries. It makes all calls to the state machine. */

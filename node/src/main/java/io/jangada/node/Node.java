@@ -77,7 +77,7 @@ public final class Node<R> implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Node.class.getName());
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** For the parts that have no timer, and are woken for all their work. */
+    /** For the parts that are woken for their work, or state their own deadlines. */
     private static final long UNTIMED_IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** A killed process loses at most this much of an idle member's recorded heartbeats. */
@@ -149,7 +149,7 @@ public final class Node<R> implements AutoCloseable {
                         lane.name().toLowerCase(Locale.ROOT),
                         member.disk(lane),
                         signal,
-                        idleNanos(lane)));
+                        UNTIMED_IDLE_NANOS));
         if (config.blackBoxBytes() > 0) {
             WakeSignal box = new WakeSignal();
             threads.start("box", member.driver.recorder().paced(box), box, RECORDER_IDLE_NANOS);
@@ -337,13 +337,6 @@ public final class Node<R> implements AutoCloseable {
             throw failure;
         }
         return node;
-    }
-
-    private static long idleNanos(Lane lane) {
-        return switch (lane) {
-            case APPEND, PREPARE -> IDLE_NANOS;
-            case VOTE, FETCH -> UNTIMED_IDLE_NANOS;
-        };
     }
 
     /**

@@ -382,11 +382,19 @@ public final class Journal implements AutoCloseable {
     /**
      * Does one bounded step of the work of {@code lane}. Returns true if it did something and
      * should be called again at once, and false if the lane is idle until {@link Listener#due}
-     * names it. Call it about twice a second even so: an idle journal writes a record that proves
-     * the fsync of its last batch.
+     * names it. Call it after {@link #patience} even so, or about twice a second: an idle journal
+     * writes a record that proves the fsync of its last batch.
      */
     public boolean turn(Lane lane) {
         return lanes().turn(lane);
+    }
+
+    /**
+     * Returns how long {@code lane} may sleep after a turn without work, in nanoseconds and at most
+     * {@code usualNanos}. Call it on the lane's thread.
+     */
+    public long patience(Lane lane, long usualNanos) {
+        return lanes().patience(lane, usualNanos);
     }
 
     /** The disk bytes that the log uses, without preallocated space. */

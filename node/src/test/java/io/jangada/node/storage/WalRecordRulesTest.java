@@ -258,6 +258,19 @@ final class WalRecordRulesTest {
     }
 
     @Test
+    void appendLaneSleepsOnceTheLastBatchIsProven() {
+        long halfSecond = 500_000_000;
+        WalHarness harness = WalHarness.create(new MemoryDisk(), true).drain();
+        harness.append(1, 1, 1, 100).drain();
+        assertThat(harness.journal.patience(Lane.APPEND, Long.MAX_VALUE)).isEqualTo(halfSecond);
+
+        harness.now += halfSecond;
+        harness.drain();
+        assertThat(harness.journal.patience(Lane.APPEND, Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
+        assertThat(harness.journal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(halfSecond);
+    }
+
+    @Test
     @DisplayName("R4: a clean shutdown proves the fsync of the last batch")
     void closingProvesLastBatch() throws java.io.IOException {
         MemoryDisk disk = new MemoryDisk();

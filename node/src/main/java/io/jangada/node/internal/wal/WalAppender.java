@@ -166,6 +166,11 @@ public final class WalAppender {
         return persistedWrite;
     }
 
+    /** If false, only a new request gives this lane work, and each request wakes it. */
+    boolean hasUnfinishedWork() {
+        return writing || unproven || !taken.isEmpty();
+    }
+
     public boolean doWork() {
         if (writing || wal.hasFailed()) {
             return false;

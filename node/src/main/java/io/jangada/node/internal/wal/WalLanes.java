@@ -6,6 +6,8 @@ import java.io.IOException;
 
 /** The parts of a started journal, and the {@link Lane} on which each does its work. */
 public final class WalLanes {
+    private static final long POLL_NANOS = 500_000_000L;
+
     public final WalContext wal;
     public final VoteFile votes;
     public final WalSegmentPreallocator preallocator;
@@ -33,6 +35,17 @@ public final class WalLanes {
                     preallocator.doWork(appender.durableOrdinal()) || compact() || maintain();
             case FETCH -> fetcher.doWork();
         };
+    }
+
+    /** Returns how long the lane may sleep unless it is woken. */
+    public long patience(Lane lane, long usualNanos) {
+        boolean polls =
+                switch (lane) {
+                    case APPEND -> appender.hasUnfinishedWork();
+                    case PREPARE -> true; // No event reports the free space or a lost lock.
+                    case VOTE, FETCH -> false;
+                };
+        return polls ? Math.min(usualNanos, POLL_NANOS) : usualNanos;
     }
 
     private boolean compact() {
