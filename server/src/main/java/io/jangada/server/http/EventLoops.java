@@ -2,7 +2,6 @@ package io.jangada.server.http;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
@@ -47,7 +46,7 @@ public final class EventLoops {
 
     /** Returns new loops, on daemon threads, for the channels that this class creates. */
     public static EventLoopGroup newGroup(int threads, String name) {
-        return new MultiThreadIoEventLoopGroup(
+        return new TicklessEventLoopGroup(
                 threads,
                 new DefaultThreadFactory(name, true),
                 EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
