@@ -2,6 +2,7 @@ package io.jangada.server.legacy;
 
 import io.jangada.database.ConversionListener;
 
+import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +21,9 @@ public final class ConversionLog implements ConversionListener {
     @Override
     public void started(long storeBytes) {
         startNanos = System.nanoTime();
-        LOG.log(Level.INFO, "moving the store (" + storeBytes + " bytes) from memory to " + store);
+        LOG.log(
+                Level.INFO,
+                "moving the store (" + storeBytes + " bytes) from memory to " + location());
     }
 
     @Override
@@ -28,7 +31,7 @@ public final class ConversionLog implements ConversionListener {
         LOG.log(
                 Level.WARNING,
                 "the store stays in memory for now: moving it to %s needs %d free bytes, and the disk has %d; free space on the disk, or enlarge it"
-                        .formatted(store, neededBytes, usableBytes));
+                        .formatted(location(), neededBytes, usableBytes));
     }
 
     @Override
@@ -42,6 +45,15 @@ public final class ConversionLog implements ConversionListener {
         LOG.log(
                 Level.INFO,
                 "moved the store (%d bytes) to %s at index %d in %d ms"
-                        .formatted(storeBytes, store, index, millis));
+                        .formatted(storeBytes, location(), index, millis));
+    }
+
+    /** The store's path is normally a link, to {@code member/store} or to another disk. */
+    Path location() {
+        try {
+            return store.toRealPath();
+        } catch (IOException _) {
+            return store;
+        }
     }
 }
