@@ -8,7 +8,6 @@ import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.member.MemberServer;
 import io.jangada.server.member.ProcessTerminator;
 import io.jangada.server.memory.MemoryBudget;
-import io.jangada.tls.Authority;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -100,7 +98,6 @@ public final class Training {
     }
 
     private void run(long nanos) throws StartupException, IOException, InterruptedException {
-        createCertificates();
         runCluster(nanos);
         startLearner(); // It has to download a snapshot.
         members.removeLast().close();
@@ -109,15 +106,14 @@ public final class Training {
         members.forEach(MemberServer::close);
     }
 
-    private void createCertificates() throws IOException {
-        Files.createDirectories(directory);
-        Instant now = Instant.now();
-        Instant expiry = now.plus(Duration.ofDays(365));
-        Authority authority = Authority.create("Training", expiry);
-        authority.own().write(directory.resolve(CA), directory.resolve("ca.key"));
-        authority
-                .issue(new Authority.Subject("training", List.of(HOST), true), now, expiry)
-                .write(directory.resolve(CERTIFICATE), directory.resolve(KEY));
+    private void awaitCertificates(Process clients) throws IOException, InterruptedException {
+        // These two files come last, and each appears whole.
+        while (!Files.exists(directory.resolve(CERTIFICATE))
+                || !Files.exists(directory.resolve(KEY))) {
+            if (clients.waitFor(POLL_INTERVAL)) {
+                throw new IOException("the training's clients created no certificates");
+            }
+        }
     }
 
     private void runCluster(long nanos) throws StartupException, IOException, InterruptedException {
@@ -126,6 +122,7 @@ public final class Training {
                 TrainingClients.start(
                         directory, nanos, peerUrl(MEMBERS), clientPorts.subList(0, MEMBERS));
         try {
+            awaitCertificates(clients);
             for (int i = 0; i < MEMBERS; i++) {
                 members.add(start(i, "new"));
             }

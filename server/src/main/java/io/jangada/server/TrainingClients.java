@@ -13,14 +13,17 @@ import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.MemberAddRequest;
 import io.jangada.api.etcdserverpb.MemberListRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.tls.Authority;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -43,8 +46,8 @@ final class TrainingClients {
     private TrainingClients() {}
 
     /**
-     * Starts the process. It waits for the members, loads them for {@code nanos}, adds a learner,
-     * and exits with 0.
+     * Starts the process. It creates the TLS files, waits for the members, loads them for {@code
+     * nanos}, adds a learner, and exits with 0.
      *
      * @param ports the client port of each member, which serves both plaintext and TLS
      */
@@ -79,6 +82,7 @@ final class TrainingClients {
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         Thread.setDefaultUncaughtExceptionHandler(Training::abort);
         Thread.ofPlatform().daemon().start(TrainingClients::exitWithParent);
+        createCertificates(directory);
         ChannelCredentials tls =
                 TlsChannelCredentials.newBuilder()
                         .trustManager(directory.resolve(Training.CA).toFile())
@@ -105,6 +109,18 @@ final class TrainingClients {
         ManagedChannel first = connect(arguments[3], plaintext);
         retry(() -> addLearner(first, arguments[2]));
         System.exit(0);
+    }
+
+    /** With {@link Authority} in the cache, every start would verify Bouncy Castle's jars. */
+    private static void createCertificates(Path directory) throws IOException {
+        Files.createDirectories(directory);
+        Instant now = Instant.now();
+        Instant expiry = now.plus(Duration.ofDays(365));
+        Authority authority = Authority.create("Training", expiry);
+        authority.own().write(directory.resolve(Training.CA), directory.resolve("ca.key"));
+        authority
+                .issue(new Authority.Subject("training", List.of(Training.HOST), true), now, expiry)
+                .write(directory.resolve(Training.CERTIFICATE), directory.resolve(Training.KEY));
     }
 
     /** The parent writes nothing, so the read returns when it has ended. */

@@ -81,7 +81,7 @@ public final class Pem {
             if (info != null) {
                 try {
                     return new JcaPEMKeyConverter().getPrivateKey(info);
-                } catch (PEMException malformed) {
+                } catch (IOException malformed) {
                     throw new IOException(file + " has a key that cannot be used", malformed);
                 }
             }
@@ -106,7 +106,7 @@ public final class Pem {
             if (info != null) {
                 try {
                     return new JcaPEMKeyConverter().getPublicKey(info);
-                } catch (PEMException malformed) {
+                } catch (IOException malformed) {
                     throw new IOException(file + " has a key that cannot be used", malformed);
                 }
             }
@@ -140,8 +140,12 @@ public final class Pem {
             for (Object part = parser.readObject(); part != null; part = parser.readObject()) {
                 parts.add(part);
             }
-        } catch (PEMException | IllegalArgumentException malformed) {
-            throw new IOException(file + " is malformed: " + malformed.getMessage(), malformed);
+        } catch (IOException | IllegalArgumentException failure) {
+            // A clause for PEMException would load it, and verify its jar, when this class links.
+            if (failure instanceof PEMException || failure instanceof IllegalArgumentException) {
+                throw new IOException(file + " is malformed: " + failure.getMessage(), failure);
+            }
+            throw failure;
         }
         return parts;
     }

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Tests writing PEM files. */
+/** Tests writing PEM files, and loading the class. */
 final class PemTest {
     private static final int WRITES = 2000;
 
@@ -34,5 +36,15 @@ final class PemTest {
         over.set(true);
         reader.join();
         assertThat(missed).isFalse();
+    }
+
+    /** A member links every class of its AOT cache at the start, even without TLS. */
+    @Test
+    void linksWithoutBouncyCastle() throws Exception {
+        URL[] path = {Pem.class.getProtectionDomain().getCodeSource().getLocation()};
+        try (URLClassLoader alone = new URLClassLoader(path, null)) {
+            assertThat(Class.forName(Pem.class.getName(), true, alone).getClassLoader())
+                    .isSameAs(alone);
+        }
     }
 }
