@@ -46,6 +46,6 @@ final class TargetResultsTest {
                 .containsExactly(TargetRow.PUT_100, TargetRow.IDLE);
         assertThat(TargetRow.select(List.of())).containsExactly(TargetRow.values());
         assertThatThrownBy(() -> TargetRow.select(List.of("put")))
-                .hasMessageContainingAll("\"put\"", "put-1, get-1");
+                .hasMessageContainingAll("\"put\"", "put-1, floor, get-1");
     }
 }
