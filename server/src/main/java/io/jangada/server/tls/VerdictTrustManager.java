@@ -78,7 +78,7 @@ final class VerdictTrustManager extends X509ExtendedTrustManager {
         trust.checkServerTrusted(chain, algorithm);
     }
 
-    /** A port that asks for no certificate would parse all of the JDK's default CAs in vain. */
+    /** Avoids parsing the JDK's default CAs on a port that requests no client certificate. */
     @Override
     public X509Certificate[] getAcceptedIssuers() {
         return mutual ? trust.getAcceptedIssuers() : new X509Certificate[0];
