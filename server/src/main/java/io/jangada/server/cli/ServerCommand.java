@@ -8,6 +8,7 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.datadir.StoreDirectory;
 import io.jangada.server.etcd.state.ReportedVersions;
+import io.jangada.server.member.CompilerPriority;
 import io.jangada.server.member.Logging;
 import io.jangada.server.member.MemberHeap;
 import io.jangada.server.member.MemberSupervisor;
@@ -82,6 +83,7 @@ public final class ServerCommand implements Callable<Integer> {
         output.configure(config.log());
         config.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         heap.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
+        CompilerPriority.lower();
         ProcessTerminator terminator = new ProcessTerminator(heap.budget());
         OutOfMemoryGuard.install(terminator);
         MemberSupervisor member = new MemberSupervisor(config, heap, terminator);
