@@ -89,9 +89,11 @@
     <test.inlining>-XX:FreqInlineSize=100 -XX:InlineSmallCode=500</test.inlining>
     <!-- ./check gives the core modules huge pages with this, where the system has them. -->
     <test.pages/>
+    <!-- ./check moves the adapter modules' temporary files to a tmpfs with this. -->
+    <test.files/>
     <!-- The timeout of one test. JUnit interrupts a test that hangs and reports its stack trace. -->
     <one.test.seconds.max>600</one.test.seconds.max>
-    <test.jvm>-Djunit.jupiter.execution.timeout.default=${one.test.seconds.max} -Xmx${test.heap} -XX:TieredStopAtLevel=${test.tier} ${test.inlining} ${test.pages} -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
+    <test.jvm>-Djunit.jupiter.execution.timeout.default=${one.test.seconds.max} -Xmx${test.heap} -XX:TieredStopAtLevel=${test.tier} ${test.inlining} ${test.pages} ${test.files} -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
     <!-- The timeout of all tests of one module, excluding end-to-end tests. -->
     <test.seconds.max>1800</test.seconds.max>
     <undocumented.packages>*.internal,*.internal.*,*.cli,*.cli.*</undocumented.packages>

@@ -1,6 +1,8 @@
 package io.jangada.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.jangada.rules.ScriptSandbox.Run;
 
@@ -24,6 +26,7 @@ final class CheckScriptTest {
                     "dirname",
                     "bash",
                     "cat",
+                    "chmod",
                     "cp",
                     "find",
                     "git",
@@ -129,6 +132,21 @@ final class CheckScriptTest {
         assertThat(sandbox.run("check", "--only", "slow").out())
                 .contains("[ERROR] broken")
                 .doesNotContain("Running");
+    }
+
+    @Test
+    void adapterTestsUseATmpfsWithEnoughRoomAndLeaveNothingThere() throws Exception {
+        Path mounts = Path.of("/proc/mounts");
+        assumeTrue(Files.exists(mounts) && Files.isWritable(Path.of("/dev/shm")));
+        assumeFalse(Files.readString(mounts).matches("(?s).* /dev/shm [^\n]*noexec.*"));
+        sandbox.command("mvn", "for word; do [[ $word != -Dit.clusters=* ]] || echo $word; done");
+        sandbox.command("df", "echo; echo tmpfs 0 0 8388607");
+        assertThat(sandbox.run("check", "--only", "long").out()).doesNotContain("/dev/shm");
+
+        sandbox.command("df", "echo; echo tmpfs 0 0 8388608");
+        String out = sandbox.run("check", "--only", "long").out();
+        assertThat(out).containsOnlyOnce("/dev/shm");
+        assertThat(Path.of(out.replaceFirst("(?s).*(/dev/shm\\S+).*", "$1"))).doesNotExist();
     }
 
     @Test

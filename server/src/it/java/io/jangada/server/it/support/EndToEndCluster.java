@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -152,7 +153,11 @@ public final class EndToEndCluster
 
     /** Also lets {@code prepare} fill each member's {@link #data} first. */
     public void startAll(List<String> server, IntConsumer prepare) throws IOException {
-        directory = DiskTempDirFactory.create();
+        String parent = System.getProperty("it.clusters");
+        directory =
+                parent == null
+                        ? DiskTempDirFactory.create()
+                        : Files.createTempDirectory(Path.of(parent), "run");
         environment.open(directory);
         IntStream.range(0, members.length).forEach(prepare);
         IntStream.range(0, members.length).forEach(i -> start(i, command(i, data(i), server)));

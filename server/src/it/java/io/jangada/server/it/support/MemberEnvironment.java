@@ -9,7 +9,7 @@ public interface MemberEnvironment extends AutoCloseable {
      * Sets the environment up before the members start. Without the needed privileges the test is
      * skipped, unless {@code JANGADA_REQUIRE_TOOLS} is set.
      *
-     * @param directory a directory on a real disk for any files
+     * @param directory a directory for any files
      */
     void open(Path directory);
 
