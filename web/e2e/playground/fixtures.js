@@ -6,10 +6,12 @@ import AxeBuilder from '@axe-core/playwright';
 import { test as base, expect } from '@playwright/test';
 
 export const LAUNCHER = fileURLToPath(new URL('../../../jangada', import.meta.url));
+// These JVMs end before C2 would pay off.
+const ENVIRONMENT = { JANGADA_JAVA_OPTS: '-XX:TieredStopAtLevel=1', ...process.env };
 
 /** Runs a command until its output matches, and returns the match and a function that stops it. */
 export async function launch(args, ready) {
-  const child = spawn(LAUNCHER, args, { stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(LAUNCHER, args, { env: ENVIRONMENT, stdio: ['ignore', 'pipe', 'pipe'] });
   const exited = once(child, 'exit');
   let output = '';
   const match = await new Promise((resolve, reject) => {
