@@ -29,6 +29,7 @@ public final class EtcdProcess implements AutoCloseable {
                         List.of(
                                 "etcd",
                                 "--name=one",
+                                "--bcrypt-cost=4",
                                 "--data-dir=" + directory.resolve("data"),
                                 "--listen-client-urls=" + client,
                                 "--advertise-client-urls=" + client,

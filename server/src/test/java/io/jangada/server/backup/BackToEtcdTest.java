@@ -71,7 +71,7 @@ final class BackToEtcdTest {
         List<String> original;
         Path fromEtcd;
         Path directory = Files.createDirectory(folder.resolve("original"));
-        try (RealEtcd etcd = RealEtcd.start(directory, "--bcrypt-cost=4")) {
+        try (RealEtcd etcd = RealEtcd.start(directory)) {
             SampleData.compact(etcd.channel(), SampleData.writeHistory(etcd.channel(), 1, 20) - 10);
             SampleData.writeUsers(etcd.channel());
             original = ServedState.of(SampleData.asRoot(etcd.channel()));

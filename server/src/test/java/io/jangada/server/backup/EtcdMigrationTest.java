@@ -223,7 +223,7 @@ final class EtcdMigrationTest {
                 List.of("user list", "role list", "user get app", "user get cert", "role get r");
         List<String> answers = new ArrayList<>();
         String root = "--user=root:first ";
-        try (RealEtcd etcd = RealEtcd.start(folder, "--bcrypt-cost=4")) {
+        try (RealEtcd etcd = RealEtcd.start(folder)) {
             for (String command :
                     List.of(
                             "user add root:first",

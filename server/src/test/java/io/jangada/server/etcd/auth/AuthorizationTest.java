@@ -122,7 +122,7 @@ final class AuthorizationTest {
             theirs = PermissionMatrix.collect(etcd.channel());
         }
         Map<String, String> ours;
-        try (TestMember member = TestMember.start(directory.resolve("ours"))) {
+        try (TestMember member = TestMember.start(directory.resolve("ours"), "--bcrypt-cost=4")) {
             ours = PermissionMatrix.collect(member.channel());
         }
         assertThat(ours.keySet()).isEqualTo(theirs.keySet()).hasSizeGreaterThan(300);
