@@ -51,6 +51,7 @@ final class KnownMutantsTest {
     }
 
     @Test
+    @Tag("slow")
     void commandKillsMutantsInClassLoadersOfTheirOwn() {
         System.setProperty("jangada.root", ROOT.toString());
         assertThat(Main.run("sim", "--mutant", "M1,X1")).isZero();

@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Moves a Kubernetes cluster from etcd to three members, as docs/migration.md describes. */
-@Tag("long")
+@Tag("slow")
 final class KubernetesMigrationIT {
     /** The API server then answers lists and watches from the store alone. */
     private static final String NO_CACHE = "--watch-cache=false";

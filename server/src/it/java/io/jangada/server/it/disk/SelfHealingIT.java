@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -61,17 +62,29 @@ final class SelfHealingIT {
     }
 
     @Test
-    void damagedLogsOfOneTwoAndThreeMembersAreRepaired() throws IOException {
+    void damagedLogsOfAllMembersAreRepaired() throws IOException {
+        assertLogsAreRepaired(() -> ALL);
+    }
+
+    @Test
+    @Tag("slow")
+    void damagedLogOfTheLeaderIsRepaired() throws IOException {
+        assertLogsAreRepaired(this::leader);
+    }
+
+    @Test
+    @Tag("slow")
+    void damagedLogsOfTwoMembersAreRepaired() throws IOException {
+        assertLogsAreRepaired(this::leaderAndFollower);
+    }
+
+    private void assertLogsAreRepaired(Supplier<int[]> victims) throws IOException {
         start();
         try (WriteLoad load = startLoad()) {
-            for (int[] victims : List.of(leader(), leaderAndFollower(), ALL)) {
-                damageRunningLogs(victims);
-                load.awaitMore(20);
-            }
-            for (int[] victims : List.of(leader(), leaderAndFollower(), ALL)) {
-                damageStoppedLogs(victims);
-                load.awaitMore(20);
-            }
+            damageRunningLogs(victims.get());
+            load.awaitMore(20);
+            damageStoppedLogs(victims.get());
+            load.awaitMore(20);
             audit(load);
         }
     }
@@ -101,18 +114,24 @@ final class SelfHealingIT {
     }
 
     @Test
-    void corruptStoresOfOneAndTwoMembersAreRebuilt() throws IOException {
+    void corruptStoresOfTwoMembersAreRebuilt() throws IOException {
+        assertStoresAreRebuilt(this::leaderAndFollower);
+    }
+
+    @Test
+    @Tag("slow")
+    void corruptStoreOfTheLeaderIsRebuilt() throws IOException {
+        assertStoresAreRebuilt(this::leader);
+    }
+
+    private void assertStoresAreRebuilt(Supplier<int[]> victims) throws IOException {
         start(FREQUENT_CHECKPOINTS);
         RandomValues.write(client, 10);
         deleteOldestSegments();
         try (WriteLoad load = startLoad()) {
-            damageStores(false, leader());
+            damageStores(false, victims.get());
             load.awaitMore(20);
-            damageStores(false, leaderAndFollower());
-            load.awaitMore(20);
-            damageStores(true, leader());
-            load.awaitMore(20);
-            damageStores(true, leaderAndFollower());
+            damageStores(true, victims.get());
             load.awaitMore(20);
             audit(load);
         }
