@@ -38,7 +38,7 @@ public interface Disk extends AutoCloseable {
 
     /**
      * Creates {@code file}, replacing any file of that name, and fills it with {@code bytes} zeros
-     * that are really written (not sparse). Does not fsync.
+     * that are really written (not sparse). They are durable only after {@link #force}.
      */
     void create(String file, long bytes) throws IOException;
 

@@ -40,6 +40,9 @@ public final class FileDisk implements Disk {
     /** Linux caches a larger write in larger folios, and each fsync walks all blocks of a folio. */
     private static final int ZERO_BUFFER_BYTES = 64 << 10;
 
+    /** The log's fsyncs queue behind the zeros that another fsync has given to the device. */
+    private static final int ZERO_BYTES_PER_FSYNC = 64 * ZERO_BUFFER_BYTES;
+
     private static final Set<StandardOpenOption> OPEN_EXISTING =
             Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE);
     private static final Set<StandardOpenOption> CREATE_OR_REPLACE =
@@ -176,6 +179,9 @@ public final class FileDisk implements Disk {
         ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(bytes, ZERO_BUFFER_BYTES));
         try {
             for (long position = 0; position < bytes; position += zeros.limit()) {
+                if (position > 0 && position % ZERO_BYTES_PER_FSYNC == 0) {
+                    channel.force(false);
+                }
                 zeros.clear().limit((int) Math.min(zeros.capacity(), bytes - position));
                 channel.writeFully(position, zeros);
             }
