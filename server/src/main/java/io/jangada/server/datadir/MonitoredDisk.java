@@ -66,6 +66,11 @@ final class MonitoredDisk implements Disk {
     }
 
     @Override
+    public int readUncached(String file, long position, ByteBuffer target) throws IOException {
+        return disk.readUncached(file, position, target);
+    }
+
+    @Override
     public void create(String file, long bytes) throws IOException {
         try {
             requireHeadroom(file, bytes);
