@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.node.NodeListener;
-import io.jangada.transport.internal.socket.RaftLoopSockets;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 final class RaftLoopTest extends ClusterTestBase {
     @Test
     void driverRunsOnTheRaftLoopAndItsEndFailsTheMember() throws IOException {
-        RaftLoopSockets sockets = new ShadedPeerSockets();
+        TransportSockets sockets = new ShadedPeerSockets();
         CompletableFuture<Boolean> onLoop = new CompletableFuture<>();
         CompletableFuture<String> failure = new CompletableFuture<>();
         try (RaftNode<Long> node =

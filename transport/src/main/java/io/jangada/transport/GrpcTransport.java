@@ -17,10 +17,10 @@ import io.jangada.transport.internal.connection.TransportLoops;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.PeerDirectory;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
-import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.GrpcVersions;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 import io.jangada.transport.internal.socket.TransportHost;
+import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +46,10 @@ import java.util.stream.Stream;
 public final class GrpcTransport implements Transport {
     private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
+    static {
+        TransportHost.install(GrpcTransport::new);
+    }
+
     private final TransportSettings settings;
     private final HelloExchange helloExchange;
     private final @Nullable BootGuard bootGuard;
@@ -58,7 +62,7 @@ public final class GrpcTransport implements Transport {
     private final Object connectionsLock = new Object();
 
     private final TransportHost host;
-    private final PeerSockets sockets;
+    private final TransportSockets sockets;
     private final TransportLoops loops;
     // Written once by start, read by every sender.
     private volatile Map<ConnectionType, ConnectionGroup> groups = Map.of();
@@ -99,8 +103,16 @@ public final class GrpcTransport implements Transport {
             Incarnations incarnations,
             @Nullable BootGuard bootGuard,
             Supplier<PeerSockets> newSockets) {
-        this.host = TransportHost.of(newSockets);
-        this.sockets = host.get();
+        this(TransportHost.of(newSockets.get()), settings, incarnations, bootGuard);
+    }
+
+    private GrpcTransport(
+            TransportHost host,
+            TransportSettings settings,
+            Incarnations incarnations,
+            @Nullable BootGuard bootGuard) {
+        this.host = host;
+        this.sockets = host.sockets();
         this.loops = TransportLoops.of(sockets);
         this.warnings =
                 new RateLimitedLog(
@@ -158,8 +170,8 @@ public final class GrpcTransport implements Transport {
             // This channel never connects. It shows here, and not later on an event loop, whether
             // gRPC's client side links.
             Address own = settings.listen().getFirst();
-            GrpcSockets.newPeerChannel(settings, own, sockets, loops.handshake()).shutdownNow();
-            return GrpcSockets.newServer(settings, sockets, inbound.definition()).start();
+            sockets.newPeerChannel(settings, own, loops.handshake()).shutdownNow();
+            return sockets.newServer(settings, inbound.definition()).start();
         } catch (IOException failure) {
             throw new UncheckedIOException(
                     "cannot listen for peers on " + settings.listen(), failure);

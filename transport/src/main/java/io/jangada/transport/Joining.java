@@ -1,6 +1,7 @@
 package io.jangada.transport;
 
 import io.jangada.raft.Members;
+import io.jangada.transport.internal.socket.PeerSocketsAdapter;
 import io.jangada.transport.internal.socket.SeedCalls;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
@@ -45,7 +46,8 @@ public record Joining(long clusterId, String initialCluster, Members members, Ad
             Duration timeout,
             Supplier<PeerSockets> newSockets)
             throws IOException {
-        return SeedCalls.fetchMembers(address, tls, timeout, newSockets);
+        return SeedCalls.fetchMembers(
+                address, tls, timeout, () -> PeerSocketsAdapter.adapt(newSockets.get()));
     }
 
     /**

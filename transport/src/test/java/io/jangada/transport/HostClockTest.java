@@ -30,9 +30,9 @@ final class HostClockTest {
                     }
                     return once;
                 };
-        TransportHost host = new TransportHost(ShadedPeerSockets::new, () -> NOW, timer, null);
+        TransportHost host = new TransportHost(new ShadedPeerSockets(), () -> NOW, timer, null);
         try (TestTransport receiver = new TestTransport(TestTransport.settings(1, own, 2, other));
-                GrpcTransport hosted = new GrpcTransport(receiver.settings, receiver, null, host);
+                GrpcTransport hosted = host.newTransport(receiver.settings, receiver, null);
                 TestTransport peer = new TestTransport(TestTransport.settings(2, other, 1, own))) {
             hosted.start(receiver);
             Await.until(() -> backoffs.size() == PeerSockets.EVENT_LOOP_COUNT);

@@ -24,8 +24,8 @@ import io.jangada.transport.internal.connection.OutboundConnection;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.PeerDirectory;
 import io.jangada.transport.internal.socket.GrpcSockets;
-import io.jangada.transport.internal.socket.RaftLoopSockets;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -154,11 +154,11 @@ final class PeerTlsTest {
             b.awaitConnected();
             Await.until(() ->
                     a.send(2, TestTransport.heartbeat(7))
-                            && b.deliveryThread.startsWith(RaftLoopSockets.RAFT_THREAD_NAME));
+                            && b.deliveryThread.startsWith(TransportSockets.RAFT_THREAD_NAME));
         }
         assertThat(handshakeThreads)
                 .isNotEmpty()
-                .noneMatch(name -> name.startsWith(RaftLoopSockets.RAFT_THREAD_NAME));
+                .noneMatch(name -> name.startsWith(TransportSockets.RAFT_THREAD_NAME));
     }
 
     @Test

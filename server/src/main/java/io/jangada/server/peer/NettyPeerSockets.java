@@ -6,12 +6,13 @@ import io.grpc.ServerServiceDefinition;
 import io.jangada.server.http.EventLoops;
 import io.jangada.server.tls.SslHandlerFactory;
 import io.jangada.transport.Address;
+import io.jangada.transport.PeerSockets;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.PeerProtocol;
-import io.jangada.transport.internal.socket.DirectPeerSockets;
+import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.HostResolver;
-import io.jangada.transport.internal.socket.RaftLoopSockets;
+import io.jangada.transport.internal.socket.TransportSockets;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -26,11 +27,12 @@ import java.util.concurrent.TimeUnit;
 /**
  * The peer transport's sockets on the HTTP/2 codec that also serves the clients, so that the
  * process compiles only one. The event loops are the transport's own, so that clients cannot delay
- * a heartbeat. An inbound connection reaches the Raft loop only when its hello is accepted.
+ * a heartbeat. An inbound connection reaches the Raft thread only when its hello is accepted.
  */
-public final class NettyPeerSockets implements DirectPeerSockets, RaftLoopSockets {
+public final class NettyPeerSockets implements TransportSockets {
     private final EventLoopGroup raftLoop = EventLoops.newGroup(1, RAFT_THREAD_NAME);
-    private final EventLoopGroup loops = EventLoops.newGroup(EVENT_LOOP_COUNT - 1, THREAD_NAME);
+    private final EventLoopGroup loops =
+            EventLoops.newGroup(PeerSockets.EVENT_LOOP_COUNT - 1, PeerSockets.THREAD_NAME);
     private final @Nullable PeerEndpoints endpoints;
 
     /** Creates sockets for a server that only calls its peers, as it does before it has joined. */
@@ -68,12 +70,30 @@ public final class NettyPeerSockets implements DirectPeerSockets, RaftLoopSocket
     }
 
     @Override
-    public ManagedChannel newChannel(
+    public ManagedChannel newPeerChannel(
+            TransportSettings settings, Address address, ScheduledExecutorService loop) {
+        return newChannel(
+                address,
+                settings.tls(),
+                settings.limits().connectTimeout(),
+                PeerProtocol.BATCH_HEADER_BYTES,
+                loop);
+    }
+
+    @Override
+    public ManagedChannel newSeedChannel(
+            Address address, @Nullable PeerTls tls, Duration connectTimeout) {
+        return newChannel(
+                address, tls, connectTimeout, GrpcSockets.SEED_RESPONSE_BYTES_MAX, loops.next());
+    }
+
+    private ManagedChannel newChannel(
             Address address,
-            @Nullable PeerTls tls,
+            @Nullable PeerTls configured,
             Duration connectTimeout,
             int responseBytesMax,
             ScheduledExecutorService loop) {
+        PeerTls tls = GrpcSockets.tlsFor(address, configured);
         return new PeerChannel(
                 address,
                 tls == null ? null : tlsSetup(address, tls),
@@ -82,7 +102,7 @@ public final class NettyPeerSockets implements DirectPeerSockets, RaftLoopSocket
                 (EventLoop) loop);
     }
 
-    /** The handshake's computations run off the Raft loop. A certificate names no IPv6 zone. */
+    /** The handshake's computations run off the Raft thread. A certificate names no IPv6 zone. */
     private PeerChannel.TlsSetup tlsSetup(Address address, PeerTls tls) {
         SslHandlerFactory factory = SslHandlerFactory.forPeerDialer(tls);
         boolean tcp = address.socketPath() == null;

@@ -9,7 +9,7 @@ import io.grpc.Status;
 import io.jangada.server.http.Http2Codec;
 import io.jangada.transport.PeerSockets;
 import io.jangada.transport.internal.socket.GrpcSockets;
-import io.jangada.transport.internal.socket.RaftLoopSockets;
+import io.jangada.transport.internal.socket.TransportSockets;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -112,7 +112,7 @@ final class PeerServerHandler extends PeerHttp2Handler {
         Attributes.Builder attributes =
                 Attributes.newBuilder()
                         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, socket.remoteAddress())
-                        .set(RaftLoopSockets.MOVE_TO_RAFT_LOOP, move);
+                        .set(TransportSockets.MOVE_TO_RAFT_LOOP, move);
         SslHandler tls = socket.pipeline().get(SslHandler.class);
         if (tls != null) {
             attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());

@@ -24,9 +24,8 @@ import io.jangada.transport.PeerSockets;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.PeerProtocol;
-import io.jangada.transport.internal.socket.GrpcSockets;
-import io.jangada.transport.internal.socket.RaftLoopSockets;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -69,7 +68,7 @@ final class PeerCallsTest {
     private final NettyPeerSockets own =
             new NettyPeerSockets(
                     new PeerEndpoints(1, new MemoryAccount(16 << 20, "", System::nanoTime)));
-    private final PeerSockets grpc = new ShadedPeerSockets();
+    private final TransportSockets grpc = new ShadedPeerSockets();
     private final BlockingQueue<Inbound> inbound = new LinkedBlockingQueue<>();
 
     @SuppressWarnings("NullAway.Init")
@@ -163,15 +162,13 @@ final class PeerCallsTest {
                         .addMethod(STREAM, handler)
                         .addMethod(PeerProtocol.ASK, handler)
                         .build();
-        server =
-                GrpcSockets.newServer(settings, ends == Ends.OWN_TO_GRPC ? grpc : own, service)
-                        .start();
+        server = (ends == Ends.OWN_TO_GRPC ? grpc : own).newServer(settings, service).start();
         Address address =
                 Address.plain(InetSocketAddress.createUnresolved("localhost", server.getPort()));
         channel =
                 ends == Ends.GRPC_TO_OWN
-                        ? GrpcSockets.newPeerChannel(settings, address, grpc, grpc.nextEventLoop())
-                        : GrpcSockets.newPeerChannel(settings, address, own, own.raftLoop());
+                        ? grpc.newPeerChannel(settings, address, grpc.nextEventLoop())
+                        : own.newPeerChannel(settings, address, own.raftLoop());
     }
 
     @AfterEach
@@ -194,7 +191,7 @@ final class PeerCallsTest {
 
     private Inbound accept(Outbound caller, boolean move) throws InterruptedException {
         Inbound callee = next(inbound);
-        Runnable mover = callee.call.getAttributes().get(RaftLoopSockets.MOVE_TO_RAFT_LOOP);
+        Runnable mover = callee.call.getAttributes().get(TransportSockets.MOVE_TO_RAFT_LOOP);
         if (move && mover != null) {
             mover.run();
         }
@@ -218,7 +215,7 @@ final class PeerCallsTest {
             callee.call.request(1);
             assertThat(next(callee.messages)).isEqualTo(message);
         }
-        assertThat(callee.reader.get()).startsWith(RaftLoopSockets.RAFT_THREAD_NAME);
+        assertThat(callee.reader.get()).startsWith(TransportSockets.RAFT_THREAD_NAME);
 
         callee.call.request(1);
         caller.call.sendMessage(Bytes.owned(new byte[MESSAGE_BYTES_MAX + 1]));

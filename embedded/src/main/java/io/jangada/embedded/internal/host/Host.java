@@ -17,12 +17,11 @@ import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
 import io.jangada.transport.GrpcTransport;
 import io.jangada.transport.IncarnationFile;
-import io.jangada.transport.PeerSockets;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
-import io.jangada.transport.internal.socket.RaftLoopSockets;
 import io.jangada.transport.internal.socket.TransportHost;
+import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +60,7 @@ public final class Host<E extends Exception> implements Closeable {
     /** Owns the storage and the transport, once it exists. */
     private @Nullable Node<?> node;
 
-    /** The environment's, on the transport's Raft loop if that has one. */
+    /** The environment's, on the transport's Raft thread if that has one. */
     private PartScheduler scheduler;
 
     private long electionTimeoutNanos;
@@ -151,7 +150,7 @@ public final class Host<E extends Exception> implements Closeable {
             List<Address> listen,
             String initialCluster,
             TransportLimits limits,
-            Supplier<PeerSockets> sockets) {
+            Supplier<TransportSockets> sockets) {
         Identity identity = storage().identity();
         ServerId self = identity.memberId();
         SortedMap<ServerId, List<Address>> peers = record().addresses().sockets();
@@ -166,15 +165,12 @@ public final class Host<E extends Exception> implements Closeable {
                         initialCluster,
                         tls,
                         limits);
-        PeerSockets opened = sockets.get();
-        if (opened instanceof RaftLoopSockets shared) {
-            scheduler = scheduler.withEventLoop(shared.raftLoop());
-        }
+        TransportSockets opened = sockets.get();
+        scheduler = scheduler.withEventLoop(opened.raftLoop());
         TransportHost host =
                 new TransportHost(
-                        () -> opened, environment.clock(), environment.timer()::scheduleOn, token);
-        transport =
-                new GrpcTransport(settings, Objects.requireNonNull(incarnations), bootGuard, host);
+                        opened, environment.clock(), environment.timer()::scheduleOn, token);
+        transport = host.newTransport(settings, Objects.requireNonNull(incarnations), bootGuard);
         // Seeds report only committed configurations, so the entry that added a listed member is.
         if (record().addresses().urls().containsKey(self)) {
             boolean isFounder = record().mode() == ClusterRecord.Mode.BEGUN;

@@ -1,7 +1,7 @@
 package io.jangada.embedded.internal.host;
 
 import io.jangada.node.internal.thread.PartScheduler;
-import io.jangada.transport.PeerSockets;
+import io.jangada.transport.internal.socket.TransportSockets;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -20,9 +20,10 @@ import java.util.function.Supplier;
  * @param clock tells the time, and runs the parts of the members
  * @param timer runs short tasks after a delay on that clock
  * @param sockets returns the event loops for one transport or one question to a seed, which calls
- *     {@link PeerSockets#shutdown} when it is done
+ *     {@link TransportSockets#shutdown} when it is done
  */
-public record HostEnvironment(PartScheduler clock, Timer timer, Supplier<PeerSockets> sockets) {
+public record HostEnvironment(
+        PartScheduler clock, Timer timer, Supplier<TransportSockets> sockets) {
     /**
      * Runs retries and deadlines, which must not block. The timer of {@link CompletableFuture} does
      * not do: it runs the callbacks of the application's own timeouts, and those may wait for a
@@ -58,7 +59,7 @@ public record HostEnvironment(PartScheduler clock, Timer timer, Supplier<PeerSoc
      * The system's clock, a thread for each part that may block, and a timer whose thread ends
      * while it is idle.
      */
-    public static HostEnvironment system(Supplier<PeerSockets> sockets) {
+    public static HostEnvironment system(Supplier<TransportSockets> sockets) {
         ScheduledThreadPoolExecutor timer =
                 new ScheduledThreadPoolExecutor(
                         1,

@@ -124,7 +124,8 @@ public record SeedClient(HostEnvironment environment, String token, @Nullable Pe
         if (peer == null) {
             throw new IOException("the URL is malformed");
         }
-        Joining response = Joining.fetch(peer, tls, query.callTimeout(), environment.sockets());
+        Joining response =
+                SeedCalls.fetchMembers(peer, tls, query.callTimeout(), environment.sockets());
         if (query.clusterId() != 0 && response.clusterId() != query.clusterId()) {
             throw new IOException("the peer belongs to another cluster");
         }

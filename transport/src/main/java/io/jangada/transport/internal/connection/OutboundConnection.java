@@ -26,7 +26,6 @@ import io.jangada.transport.internal.handshake.BootExchange;
 import io.jangada.transport.internal.handshake.HandshakeErrors;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
-import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.GrpcVersions;
 import io.jangada.transport.internal.socket.HostResolver;
 import io.jangada.transport.internal.socket.TransportHost;
@@ -487,8 +486,7 @@ public final class OutboundConnection {
 
         Attempt(Address address) {
             this.address = address;
-            this.channel =
-                    GrpcSockets.newPeerChannel(settings, address, loops.sockets(), socketLoop);
+            this.channel = loops.sockets().newPeerChannel(settings, address, socketLoop);
             this.call = channel.newCall(PeerProtocol.FRAMES, CallOptions.DEFAULT);
         }
 

@@ -30,7 +30,7 @@ import io.jangada.transport.internal.handshake.HandshakeErrors;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.PeerDirectory;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
-import io.jangada.transport.internal.socket.RaftLoopSockets;
+import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.jspecify.annotations.Nullable;
 
@@ -269,7 +269,7 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
             HelloExchange.Accepted hello,
             HelloExchange.@Nullable Provisional provisional) {
         InboundStream stream = new InboundStream(call, hello, provisional);
-        Runnable moveToRaftLoop = call.getAttributes().get(RaftLoopSockets.MOVE_TO_RAFT_LOOP);
+        Runnable moveToRaftLoop = call.getAttributes().get(TransportSockets.MOVE_TO_RAFT_LOOP);
         if (moveToRaftLoop != null && provisional == null && hello.type().carriesRaftMessages()) {
             moveToRaftLoop.run();
         }

@@ -1,8 +1,7 @@
 package io.jangada.transport.internal.connection;
 
-import io.jangada.transport.PeerSockets;
 import io.jangada.transport.internal.codec.ConnectionType;
-import io.jangada.transport.internal.socket.RaftLoopSockets;
+import io.jangada.transport.internal.socket.TransportSockets;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
@@ -18,17 +17,14 @@ import java.util.concurrent.TimeUnit;
  * @param snapshot writes the snapshot connections
  */
 public record TransportLoops(
-        PeerSockets sockets,
+        TransportSockets sockets,
         ScheduledExecutorService raft,
         ScheduledExecutorService handshake,
         ScheduledExecutorService snapshot) {
 
-    public static TransportLoops of(PeerSockets sockets) {
+    public static TransportLoops of(TransportSockets sockets) {
         return new TransportLoops(
-                sockets,
-                sockets instanceof RaftLoopSockets own ? own.raftLoop() : sockets.nextEventLoop(),
-                sockets.nextEventLoop(),
-                sockets.nextEventLoop());
+                sockets, sockets.raftLoop(), sockets.nextEventLoop(), sockets.nextEventLoop());
     }
 
     /** Returns the loop that owns the sockets of the outbound connections of {@code type}. */
@@ -41,7 +37,7 @@ public record TransportLoops(
         return queue(handshake, task);
     }
 
-    /** Runs a task that may block: at once, unless the caller is the Raft loop. */
+    /** Runs a task that may block: at once, unless the caller is the Raft thread. */
     public void runOffRaftLoop(Runnable task) {
         if (!sockets.isInEventLoop(raft) || !queue(handshake, task)) {
             task.run();

@@ -4,9 +4,7 @@ import io.grpc.CompressorRegistry;
 import io.grpc.DecompressorRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.grpc.Server;
 import io.grpc.ServerBuilder;
-import io.grpc.ServerServiceDefinition;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerSockets;
 import io.jangada.transport.PeerTls;
@@ -28,55 +26,22 @@ public final class GrpcSockets {
     public static final long PING_TIMEOUT_SECONDS = 3;
     public static final int HEADER_BYTES_MAX = PeerProtocol.INITIAL_CLUSTER_BYTES_MAX * 2;
 
-    private static final int SEED_RESPONSE_BYTES_MAX = 4 << 20;
+    public static final int SEED_RESPONSE_BYTES_MAX = 4 << 20;
 
     private GrpcSockets() {}
 
-    /** Returns a server that is not started yet. */
-    public static Server newServer(
-            TransportSettings settings, PeerSockets sockets, ServerServiceDefinition service) {
-        if (sockets instanceof DirectPeerSockets direct) {
-            return direct.newServer(settings, service);
-        }
-        ServerBuilder<?> builder = serverBuilder(settings, sockets);
-        if (settings.listen().getFirst().tls() && sockets instanceof RaftLoopSockets shared) {
-            shared.offloadTlsHandshakes(builder);
-        }
-        return builder.addService(service).build();
-    }
-
-    /** Returns a channel to a peer that runs on {@code loop}. */
-    public static ManagedChannel newPeerChannel(
-            TransportSettings settings,
-            Address address,
-            PeerSockets sockets,
-            ScheduledExecutorService loop) {
-        if (sockets instanceof DirectPeerSockets direct) {
-            return direct.newChannel(
-                    address,
-                    tlsFor(address, settings.tls()),
-                    settings.limits().connectTimeout(),
-                    PeerProtocol.BATCH_HEADER_BYTES,
-                    loop);
-        }
-        return peerChannelBuilder(settings, address, sockets, loop).build();
-    }
-
-    /** Returns a channel for the calls of a server that has no identity yet. */
     static ManagedChannel newSeedChannel(
             Address address, @Nullable PeerTls tls, Duration connectTimeout, PeerSockets sockets) {
         ScheduledExecutorService loop = sockets.nextEventLoop();
-        if (sockets instanceof DirectPeerSockets direct) {
-            return direct.newChannel(
-                    address, tlsFor(address, tls), connectTimeout, SEED_RESPONSE_BYTES_MAX, loop);
-        }
+
         return channelBuilder(address, tls, connectTimeout, sockets, loop)
                 .directExecutor()
                 .maxInboundMessageSize(SEED_RESPONSE_BYTES_MAX)
                 .build();
     }
 
-    private static @Nullable PeerTls tlsFor(Address address, @Nullable PeerTls tls) {
+    /** Returns null for a plaintext address. */
+    public static @Nullable PeerTls tlsFor(Address address, @Nullable PeerTls tls) {
         if (address.tls() && tls == null) {
             throw new IllegalStateException(
                     "the address "

@@ -8,7 +8,6 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.transport.Address;
 import io.jangada.transport.Joining;
-import io.jangada.transport.PeerSockets;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.internal.codec.PeerMessages;
 import io.jangada.transport.internal.codec.PeerProtocol;
@@ -36,16 +35,19 @@ public final class SeedCalls implements AutoCloseable {
     private static final Duration FOUNDER_CALL_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    private final PeerSockets sockets;
+    private final TransportSockets sockets;
     private final List<ManagedChannel> channels = new ArrayList<>();
 
-    private SeedCalls(PeerSockets sockets) {
+    private SeedCalls(TransportSockets sockets) {
         this.sockets = sockets;
     }
 
     /** See {@link Joining#fetch}. */
     public static Joining fetchMembers(
-            Address seed, @Nullable PeerTls tls, Duration timeout, Supplier<PeerSockets> newSockets)
+            Address seed,
+            @Nullable PeerTls tls,
+            Duration timeout,
+            Supplier<TransportSockets> newSockets)
             throws IOException {
         try (SeedCalls calls = new SeedCalls(newSockets.get())) {
             ManagedChannel channel = calls.connect(seed, tls, SEED_CONNECT_TIMEOUT);
@@ -79,7 +81,7 @@ public final class SeedCalls implements AutoCloseable {
             String token,
             List<String> ownUrls,
             @Nullable PeerTls tls,
-            Supplier<PeerSockets> newSockets) {
+            Supplier<TransportSockets> newSockets) {
         List<Address> callable =
                 founders.stream().filter(each -> tls != null || !each.tls()).toList();
         if (callable.isEmpty()) {
@@ -107,7 +109,7 @@ public final class SeedCalls implements AutoCloseable {
     }
 
     private ManagedChannel connect(Address address, @Nullable PeerTls tls, Duration timeout) {
-        channels.add(GrpcSockets.newSeedChannel(address, tls, timeout, sockets));
+        channels.add(sockets.newSeedChannel(address, tls, timeout));
         return channels.getLast();
     }
 

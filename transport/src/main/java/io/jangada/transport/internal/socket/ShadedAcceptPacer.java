@@ -8,7 +8,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Stops accepting until the Raft loop has set up the connections accepted so far. A flood then
+ * Stops accepting until the Raft thread has set up the connections accepted so far. A flood then
  * waits in the kernel's backlog, and not in that loop's queue ahead of a heartbeat.
  */
 final class ShadedAcceptPacer extends ChannelInboundHandlerAdapter {

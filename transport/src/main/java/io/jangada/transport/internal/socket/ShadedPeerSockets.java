@@ -1,9 +1,12 @@
 package io.jangada.transport.internal.socket;
 
+import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
+import io.grpc.Server;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -31,6 +34,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.jangada.transport.Address;
+import io.jangada.transport.PeerSockets;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
 
@@ -49,9 +53,9 @@ import javax.net.ssl.SSLException;
 
 /**
  * The default sockets, on the Netty inside grpc-netty-shaded. gRPC cannot move a connection to
- * another event loop once its hello has told its type, so the Raft loop reads all inbound ones.
+ * another event loop once its hello has told its type, so the Raft thread reads all inbound ones.
  */
-public final class ShadedPeerSockets implements RaftLoopSockets {
+public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
     /**
      * NIO is the fallback. It wakes its selector twice for each external wake-up, which doubles the
      * iterations of an idle event loop.
@@ -81,10 +85,26 @@ public final class ShadedPeerSockets implements RaftLoopSockets {
         return raftLoop.next();
     }
 
-    /** gRPC computes them on the server's executor, which the calls then leave again. */
     @Override
-    public void offloadTlsHandshakes(ServerBuilder<?> server) {
-        server.executor(loops).callExecutor(ShadedPeerSockets::directCallExecutor);
+    public Server newServer(TransportSettings settings, ServerServiceDefinition service) {
+        ServerBuilder<?> server = GrpcSockets.serverBuilder(settings, this);
+        if (settings.listen().getFirst().tls()) {
+            // gRPC computes TLS handshakes on the server's executor, which the calls leave again.
+            server.executor(loops).callExecutor(ShadedPeerSockets::directCallExecutor);
+        }
+        return server.addService(service).build();
+    }
+
+    @Override
+    public ManagedChannel newPeerChannel(
+            TransportSettings settings, Address address, ScheduledExecutorService loop) {
+        return GrpcSockets.peerChannelBuilder(settings, address, this, loop).build();
+    }
+
+    @Override
+    public ManagedChannel newSeedChannel(
+            Address address, @Nullable PeerTls tls, Duration connectTimeout) {
+        return GrpcSockets.newSeedChannel(address, tls, connectTimeout, this);
     }
 
     private static Executor directCallExecutor(ServerCall<?, ?> call, Metadata headers) {
