@@ -22,22 +22,25 @@ import org.jspecify.annotations.Nullable;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Queue;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * One connection to a peer, and the calls that wait for a stream on it. It connects at its first
- * call, trying the host's addresses in turn, and terminates when that connection ends. Its public
- * methods may be called on any thread; its state belongs to its event loop.
+ * A connection to a peer, and the calls that wait for a stream on it. It connects when a call finds
+ * no connection, trying the host's addresses in turn. After a GOAWAY, the old connection stays
+ * until its calls have ended. Its public methods may be called on any thread; its state belongs to
+ * its event loop.
  */
 final class PeerChannel extends ManagedChannel {
     static final int WAITING_CALLS_MAX = 10_000;
+    static final int DRAINING_CONNECTIONS_MAX = 8;
 
     /** Creating a handler checks the certificate files, so it runs on {@code executor}. */
     record TlsSetup(Supplier<SslHandler> newHandler, Executor executor) {}
@@ -51,7 +54,8 @@ final class PeerChannel extends ManagedChannel {
     private final int responseBytesMax;
     private final EventLoop loop;
     private final SequencedSet<PeerClientCall<?, ?>> waiting = new LinkedHashSet<>();
-    private final Queue<SocketAddress> untried = new ArrayDeque<>();
+    private final Deque<SocketAddress> untried = new ArrayDeque<>();
+    private final Set<PeerClientHandler> draining = new LinkedHashSet<>();
     private final CountDownLatch terminated = new CountDownLatch(1);
 
     private @Nullable PeerClientHandler handler;
@@ -97,13 +101,17 @@ final class PeerChannel extends ManagedChannel {
                             WAITING_CALLS_MAX + " calls are waiting for the peer"));
         } else {
             waiting.add(call);
-            if (!started) {
-                started = true;
-                var _ =
-                        HostLookup.resolve(address)
-                                .thenAccept(all -> executor.execute(() -> connect(all)));
-            }
+            connectIfNeeded();
             openWaitingCalls();
+        }
+    }
+
+    private void connectIfNeeded() {
+        if (!started && !waiting.isEmpty()) {
+            started = true;
+            var _ =
+                    HostLookup.resolve(address)
+                            .thenAccept(all -> executor.execute(() -> connect(all)));
         }
     }
 
@@ -153,7 +161,7 @@ final class PeerChannel extends ManagedChannel {
                 loop.register(socket)
                         .addListener(registered -> {
                             if (!registered.isSuccess()) {
-                                onDisconnected(PeerErrorHandler.toStatus(registered.cause()));
+                                onClosed(next, PeerErrorHandler.toStatus(registered.cause()));
                                 return;
                             }
                             var _ =
@@ -199,12 +207,43 @@ final class PeerChannel extends ManagedChannel {
         openWaitingCalls();
     }
 
+    /** Leaves the connection to its calls, and returns false if too many are draining already. */
+    boolean tryDrain(PeerClientHandler old) {
+        if (old == handler && draining.size() < DRAINING_CONNECTIONS_MAX) {
+            draining.add(old);
+            becomeIdle();
+            connectIfNeeded();
+        }
+        return draining.contains(old);
+    }
+
+    private void becomeIdle() {
+        handler = null;
+        started = false;
+        connected = false;
+    }
+
+    void onClosed(PeerClientHandler closed, Status reason) {
+        if (draining.remove(closed)) {
+            checkTermination();
+        } else if (closed == handler) {
+            onDisconnected(reason);
+        }
+    }
+
+    private void checkTermination() {
+        if (failure != null && handler == null && draining.isEmpty()) {
+            executor.executeLater(terminated::countDown); // after the calls' listeners
+        }
+    }
+
     /** Tries the next address, or else fails the waiting calls with {@code reason}. */
-    void onDisconnected(Status reason) {
+    private void onDisconnected(Status reason) {
         handler = null;
         if (failure != null || untried.isEmpty()) {
+            becomeIdle();
             failWaitingCalls(reason);
-            executor.executeLater(terminated::countDown); // after the calls' listeners
+            checkTermination();
         } else if (tls == null) {
             connectTo(untried.remove(), null);
         } else {
@@ -213,7 +252,6 @@ final class PeerChannel extends ManagedChannel {
     }
 
     private void failWaitingCalls(Status reason) {
-        failure = reason;
         while (!waiting.isEmpty()) {
             waiting.removeFirst().onFailure(reason);
         }
@@ -231,7 +269,9 @@ final class PeerChannel extends ManagedChannel {
         executor.execute(() -> {
             String reason = "the caller closed the connection";
             Status status = Status.UNAVAILABLE.withDescription(reason);
+            failure = status;
             failWaitingCalls(status);
+            draining.forEach(old -> old.abort(Http2Error.NO_ERROR, reason));
             if (handler == null) {
                 onDisconnected(status);
             } else {

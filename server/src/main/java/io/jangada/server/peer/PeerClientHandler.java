@@ -48,7 +48,7 @@ final class PeerClientHandler extends PeerHttp2Handler {
 
     @Override
     void onClosed(Status reason) {
-        channel.onDisconnected(reason);
+        channel.onClosed(this, reason);
     }
 
     @Override
@@ -65,20 +65,35 @@ final class PeerClientHandler extends PeerHttp2Handler {
         PeerErrorHandler.closeSocket(socket);
     }
 
+    /**
+     * A connection that has taken no call fails the waiting ones, or they could connect forever.
+     */
+    private void drain() {
+        boolean draining = connection().local().lastStreamCreated() > 0 && channel.tryDrain(this);
+        if (!draining || connection().numActiveStreams() == 0) {
+            PeerErrorHandler.closeSocket(socket);
+        }
+    }
+
     private final class ResponseListener extends FrameListener {
         @Override
         public void onStreamRemoved(Http2Stream stream) {
             executor.executeLater(channel::openWaitingCalls);
+            if (connection().goAwayReceived()) {
+                executor.executeLater(PeerClientHandler.this::drain);
+            }
         }
 
-        /** The stream of frames never ends by itself, so the transport must connect again. */
+        /** Netty then closes the streams that the GOAWAY does not cover. */
         @Override
         public void onGoAwayReceived(int lastStreamId, long code, ByteBuf debugData) {
             String reason =
                     "the peer sent GOAWAY with HTTP/2 error %s %s"
                             .formatted(code, UserText.quote(debugData.nioBuffer()));
-            recordFailure(Status.UNAVAILABLE.withDescription(reason));
-            executor.executeLater(() -> PeerErrorHandler.closeSocket(socket));
+            if (code != Http2Error.NO_ERROR.code() || lastStreamId == 0) {
+                recordFailure(Status.UNAVAILABLE.withDescription(reason));
+            }
+            executor.executeLater(PeerClientHandler.this::drain);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.jangada.transport.internal.codec.PeerProtocol;
 import io.netty.handler.codec.http2.Http2Headers;
 
 import java.io.InputStream;
@@ -43,9 +44,18 @@ final class PeerServerCall<Q, A> extends ServerCall<Q, A> implements PeerStream.
         this.stream = handler.addStream(streamId, this, messageBytesMax);
     }
 
+    /**
+     * The transport reads a member's RPC only after accepting its hello. Behind a proxy, a
+     * connection may carry nothing else.
+     */
     @Override
     public void request(int messages) {
-        handler.executor.execute(() -> stream.request(messages));
+        handler.executor.execute(() -> {
+            if (getMethodDescriptor().equals(PeerProtocol.ASK)) {
+                handler.markVerified();
+            }
+            stream.request(messages);
+        });
     }
 
     /** The transport accepts a hello by sending the headers of its only streaming method. */

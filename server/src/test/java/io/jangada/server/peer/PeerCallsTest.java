@@ -356,6 +356,23 @@ final class PeerCallsTest {
     }
 
     @Test
+    void connectionWithOnlyAnAcceptedRpcIsNotLimited() throws Exception {
+        connect(Ends.OWN_TO_OWN);
+        Outbound caller = new Outbound(PeerProtocol.ASK);
+        Bytes large = random(UnverifiedConnections.CONNECTION_BYTES_MAX);
+        // Another call flushes the headers, and its response follows the acceptance.
+        Outbound other = new Outbound(STREAM);
+        Inbound callee = next(inbound);
+        callee.call.request(1);
+        next(inbound).call.close(Status.ABORTED, new Metadata());
+        next(other.status);
+
+        caller.call.sendMessage(large);
+        caller.call.halfClose();
+        assertThat(next(callee.messages)).isEqualTo(large);
+    }
+
+    @Test
     void reportsWhyItCannotConnect() throws Exception {
         connect(Ends.OWN_TO_OWN);
         server.shutdownNow().awaitTermination();
