@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
+import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.server.support.TestMember;
 import io.jangada.tls.Authority;
 import io.jangada.tls.Demands;
@@ -15,6 +16,9 @@ import io.jangada.tls.Trust;
 import io.jangada.transport.Address;
 import io.jangada.transport.Joining;
 import io.jangada.transport.PeerTls;
+import io.jangada.transport.internal.socket.SeedCalls;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
@@ -28,15 +32,18 @@ import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.math.BigInteger;
@@ -51,17 +58,24 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
- * Key usage and host-name syntax are relaxed, and no other check is. Every certificate here has the
- * key usage of Kubernetes' openssl recipe, and every connection goes to the host {@code etcd_1}: a
- * Unix domain socket of that name, which needs no DNS.
+ * Key usage and host-name syntax are relaxed, and no other check is. The tests run on BoringSSL,
+ * and again with the key usage of Kubernetes' openssl recipe, which selects the JDK. Every
+ * connection goes to the host {@code etcd_1}: a Unix domain socket of that name, which needs no
+ * DNS.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ParameterizedClass(name = "key usage: {0}")
+@ValueSource(
+        ints = {KeyUsage.digitalSignature, KeyUsage.keyEncipherment | KeyUsage.dataEncipherment})
 final class CertificateChecksTest {
     private static final String HOST = "etcd_1";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration DAY = Duration.ofDays(1);
+    private static final List<Supplier<TransportSockets>> DIALERS =
+            List.of(NettyPeerSockets::new, ShadedPeerSockets::new);
 
     enum Defect {
         NONE,
@@ -77,11 +91,17 @@ final class CertificateChecksTest {
 
     private final Instant now = Instant.now();
     private final Authority authority = Authority.create("ours", now.plus(DAY));
+    @Parameter private int keyUsage;
+
+    @SuppressWarnings("NullAway.Init")
     private Path folder;
+
+    @SuppressWarnings("NullAway.Init")
     private TestMember member;
+
     private long serial;
 
-    @BeforeAll
+    @BeforeParameterizedClassInvocation(injectArguments = false)
     void start(@TempDir Path directory) throws Exception {
         folder = directory;
         authority.own().write(file("ca.crt"), file("ca.key"));
@@ -104,7 +124,7 @@ final class CertificateChecksTest {
         member = TestMember.start(file("data"), flags.toArray(String[]::new));
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation(injectArguments = false)
     void stop() {
         member.close();
     }
@@ -116,9 +136,11 @@ final class CertificateChecksTest {
     }
 
     @Test
-    void acceptsKubernetesKeyUsageAndUnderscoreOnBothPorts() throws Exception {
+    void acceptsKeyUsageAndUnderscoreOnBothPorts() throws Exception {
         assertThat(callClientPort()).isNotEmpty();
-        assertThat(callPeerPort().members().voters()).hasSize(1);
+        for (Supplier<TransportSockets> dialer : DIALERS) {
+            assertThat(callPeerPort(dialer).members().voters()).hasSize(1);
+        }
     }
 
     @ParameterizedTest
@@ -126,7 +148,8 @@ final class CertificateChecksTest {
     void bothPortsRefuseADefectiveCaller(Defect defect) throws Exception {
         issue("caller", defect);
         assertThatThrownBy(this::callClientPort).isInstanceOf(CallException.class);
-        assertThatThrownBy(this::callPeerPort).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> callPeerPort(NettyPeerSockets::new))
+                .isInstanceOf(IOException.class);
     }
 
     /** The Java client takes no revocation list. */
@@ -152,9 +175,11 @@ final class CertificateChecksTest {
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void peerRefusesADefectiveServer(Defect defect) throws Exception {
         issue("server", defect);
-        assertThatThrownBy(this::callPeerPort)
-                .isInstanceOf(IOException.class)
-                .hasStackTraceContaining("checkServerTrusted");
+        for (Supplier<TransportSockets> dialer : DIALERS) {
+            assertThatThrownBy(() -> callPeerPort(dialer))
+                    .isInstanceOf(IOException.class)
+                    .hasStackTraceContaining("checkServerTrusted");
+        }
     }
 
     @Test
@@ -200,12 +225,13 @@ final class CertificateChecksTest {
         }
     }
 
-    private Joining callPeerPort() throws IOException {
+    private Joining callPeerPort(Supplier<TransportSockets> sockets) throws IOException {
         Identity caller = Identity.of(file("caller.crt"), file("caller.key"));
         Trust trust = Trust.of(file("ca.crt"), file("revoked.crl"), Demands.NONE);
         PeerTls tls =
                 new PeerTls(caller, caller, trust, true, Tls.PROTOCOLS, List.of(), Names::covers);
-        return Joining.fetch(Address.unix(file(HOST + ":2380").toString(), true), tls, TIMEOUT);
+        return SeedCalls.fetchMembers(
+                Address.unix(file(HOST + ":2380").toString(), true), tls, TIMEOUT, sockets);
     }
 
     private String url(int port) {
@@ -271,10 +297,7 @@ final class CertificateChecksTest {
                         new X500Name("CN=" + HOST),
                         keys.getPublic())
                 .addExtension(Extension.basicConstraints, false, new BasicConstraints(false))
-                .addExtension(
-                        Extension.keyUsage,
-                        true,
-                        new KeyUsage(KeyUsage.keyEncipherment | KeyUsage.dataEncipherment))
+                .addExtension(Extension.keyUsage, true, new KeyUsage(keyUsage))
                 .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes))
                 .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(name));
     }
