@@ -73,7 +73,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         boolean startsTls = in.getByte(in.readerIndex()) == TLS_HANDSHAKE_RECORD;
         if (tls != null && (startsTls || !plaintext)) {
-            SslHandler handler = tls.newHandler(context.channel());
+            SslHandler handler = tls.newHandler(context.channel(), in);
+            if (handler == null) {
+                return;
+            }
             boolean isNative = handler.engine() instanceof ReferenceCounted;
             if (!connection.meter.tryGrow(
                     isNative ? ConnectionMeter.NATIVE_TLS_BYTES : ConnectionMeter.TLS_BYTES)) {

@@ -23,6 +23,7 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
@@ -56,6 +57,7 @@ final class PeerChannel extends ManagedChannel {
     private final SequencedSet<PeerClientCall<?, ?>> waiting = new LinkedHashSet<>();
     private final Deque<SocketAddress> untried = new ArrayDeque<>();
     private final Set<PeerClientHandler> draining = new LinkedHashSet<>();
+    private final Set<SocketAddress> retried = new HashSet<>();
     private final CountDownLatch terminated = new CountDownLatch(1);
 
     private @Nullable PeerClientHandler handler;
@@ -127,6 +129,7 @@ final class PeerChannel extends ManagedChannel {
 
     private void connect(List<SocketAddress> all) {
         untried.addAll(all);
+        retried.clear();
         onDisconnected(
                 Status.UNAVAILABLE.withDescription(HostResolver.describeUnknownHost(address)));
     }
@@ -172,9 +175,18 @@ final class PeerChannel extends ManagedChannel {
                                                             PeerErrorHandler.toStatus(
                                                                     result.cause()));
                                                     PeerErrorHandler.closeSocket(socket);
+                                                } else {
+                                                    planRetry(remote);
                                                 }
                                             });
                         });
+    }
+
+    /** If BoringSSL refuses a valid certificate at either end, the next handshake uses the JDK. */
+    private void planRetry(SocketAddress reached) {
+        if (tls != null && retried.add(reached)) {
+            untried.addFirst(reached);
+        }
     }
 
     private @Nullable Channel openSocket(SocketAddress remote) {

@@ -60,6 +60,7 @@ final class BoringSsl implements AutoCloseable {
     static BoringSsl open(
             TlsRole role, Tls tls, List<String> suites, List<X509Certificate> certificates)
             throws SSLException {
+        // The other side's certificate is likely to be of the same kind as these.
         checkCertificates(certificates);
         if (!OpenSsl.isAvailable()) {
             throw new SSLException(
@@ -103,8 +104,8 @@ final class BoringSsl implements AutoCloseable {
         builder.ciphers(enabled);
     }
 
-    /** The other side's certificate is likely to be of the same kind as these. */
-    private static void checkCertificates(List<X509Certificate> certificates) throws SSLException {
+    /** Throws if BoringSSL would refuse these certificates, a leaf and CAs, from the other side. */
+    static void checkCertificates(List<X509Certificate> certificates) throws SSLException {
         boolean[] usage = certificates.getFirst().getKeyUsage();
         if (usage != null && !usage[DIGITAL_SIGNATURE]) {
             throw new SSLException(

@@ -3,11 +3,14 @@ package io.jangada.server.tls;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Tls;
 import io.jangada.transport.PeerTls;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCounted;
 import io.netty.util.concurrent.ImmediateExecutor;
+
+import org.jspecify.annotations.Nullable;
 
 import java.net.InetSocketAddress;
 import java.util.Collections;
@@ -27,9 +30,11 @@ public final class SslHandlerFactory {
             Collections.synchronizedMap(new WeakHashMap<>());
 
     private final TlsProviderSelector selector;
+    private final boolean mutual;
 
     private SslHandlerFactory(TlsRole role, Tls tls) {
         this.selector = new TlsProviderSelector(role, tls);
+        this.mutual = tls.mutual();
     }
 
     public static SslHandlerFactory forClientPort(Tls tls) {
@@ -50,7 +55,37 @@ public final class SslHandlerFactory {
         return new Tls((Identity) keys, tls.trust(), tls.mutual(), tls.protocols(), tls.suites());
     }
 
-    /** Returns the handler for a connection that a port has accepted. */
+    /**
+     * Returns the handler for a client's connection, or null until more input has arrived.
+     * BoringSSL may refuse a client's valid certificate, so it asks only gRPC clients for one: they
+     * connect again by themselves.
+     *
+     * @param input all that the client has sent, at least one byte; it is not consumed
+     */
+    public @Nullable SslHandler newHandler(Channel accepted, ByteBuf input) {
+        if (!mutual) {
+            return newHandler(accepted);
+        }
+        if (ClientHello.isIncomplete(input)) {
+            return null;
+        }
+        if (!ClientHello.isFromGrpc(input)) {
+            return new SslHandler(selector.newJdkEngine(accepted.alloc()));
+        }
+        SslHandler handler = newHandler(accepted);
+        if (!(handler.engine() instanceof ReferenceCounted)) {
+            var _ =
+                    handler.handshakeFuture()
+                            .addListener(result -> {
+                                if (result.isSuccess()) {
+                                    selector.onGrpcClientServedByJdk(handler.engine().getSession());
+                                }
+                            });
+        }
+        return handler;
+    }
+
+    /** Returns the handler for an accepted connection, whatever its hello will say. */
     public SslHandler newHandler(Channel accepted) {
         String host =
                 accepted.remoteAddress() instanceof InetSocketAddress remote

@@ -14,6 +14,7 @@ import java.lang.System.Logger.Level;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.regex.Pattern;
 
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 
 /**
  * Chooses BoringSSL or the JDK for each connection. Thread-safe.
@@ -81,6 +83,10 @@ final class TlsProviderSelector {
                 : boringSsl.newEngine(allocator, host, port);
     }
 
+    SSLEngine newJdkEngine(ByteBufAllocator allocator) {
+        return jdk.newEngine(allocator);
+    }
+
     /** Chooses anew if the member's certificate or its CAs have changed. */
     private synchronized void followFiles() {
         if (jdkOnly) {
@@ -95,17 +101,42 @@ final class TlsProviderSelector {
             return;
         }
         certificates = current;
-        if (boringSsl != null) {
-            boringSsl.close();
-            boringSsl = null;
-        }
+        closeBoringSsl();
         try {
             boringSsl = BoringSsl.open(role, tls, jdk.cipherSuites(), current);
             logChoice("BoringSSL");
         } catch (SSLException unsuitable) {
-            logChoice(
-                    "the JDK instead of BoringSSL, because "
-                            + ExceptionMessages.describe(unsuitable));
+            fallBackToJdk(unsuitable);
+        }
+    }
+
+    /**
+     * Leaves BoringSSL until the files change if it would refuse this trusted client. Others have
+     * the same kind of certificate, and a client in a container comes back from another address.
+     */
+    synchronized void onGrpcClientServedByJdk(SSLSession session) {
+        if (boringSsl == null) {
+            return;
+        }
+        try {
+            BoringSsl.checkCertificates(
+                    Arrays.stream(session.getPeerCertificates())
+                            .map(X509Certificate.class::cast)
+                            .toList());
+        } catch (SSLException unsuitable) {
+            fallBackToJdk(unsuitable);
+        }
+    }
+
+    private void fallBackToJdk(SSLException reason) {
+        closeBoringSsl();
+        logChoice("the JDK instead of BoringSSL, because " + ExceptionMessages.describe(reason));
+    }
+
+    private void closeBoringSsl() {
+        if (boringSsl != null) {
+            boringSsl.close();
+            boringSsl = null;
         }
     }
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -70,11 +71,11 @@ final class HttpServerTest {
         return client;
     }
 
-    private static SslHandlerFactory tls(Path folder) throws IOException {
+    private static SslHandlerFactory tls(Path folder, boolean mutual) throws IOException {
         TestCertificates files = new TestCertificates(folder).member("db");
         Identity identity = Identity.of(files.file("db.crt"), files.file("db.key"));
         return SslHandlerFactory.forClientPort(
-                new Tls(identity, Trust.insecureTrustAll(), false, Tls.PROTOCOLS, List.of()));
+                new Tls(identity, Trust.insecureTrustAll(), mutual, Tls.PROTOCOLS, List.of()));
     }
 
     private static void send(EmbeddedChannel client, String bytes) {
@@ -137,9 +138,11 @@ final class HttpServerTest {
         assertThat(client.isOpen()).isTrue();
     }
 
-    @Test
-    void closesConnectionThatStallsInTheTlsHandshake(@TempDir Path folder) throws Exception {
-        EmbeddedChannel client = connect(tls(folder));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void closesConnectionThatStallsInTheTlsHandshake(boolean mutual, @TempDir Path folder)
+            throws Exception {
+        EmbeddedChannel client = connect(tls(folder, mutual));
         send(client, TLS_RECORD);
         advance(client, 9999);
         assertThat(client.isOpen()).isTrue();
@@ -147,10 +150,18 @@ final class HttpServerTest {
         assertThat(client.isOpen()).isFalse();
     }
 
+    @Test
+    void chargesAPartialHelloBeforeItChoosesAnEngine(@TempDir Path folder) throws Exception {
+        EmbeddedChannel client = connect(tls(folder, true));
+        send(client, TLS_RECORD);
+        assertThat(account.usedBytes(MemoryKind.CONNECTIONS))
+                .isEqualTo(ConnectionMeter.SOCKET_BYTES + (long) TLS_RECORD.length());
+    }
+
     /** The second round shows that an abandoned handshake does not move its host to the JDK. */
     @Test
     void chargesANativeEngineAndItsPartialRecord(@TempDir Path folder) throws Exception {
-        SslHandlerFactory tls = tls(folder);
+        SslHandlerFactory tls = tls(folder, false);
         for (int round = 0; round < 2; round++) {
             EmbeddedChannel client = connect(tls);
             send(client, TLS_RECORD);
@@ -404,7 +415,7 @@ final class HttpServerTest {
     @Test
     void drainClosesConnectionsThatHaveNoProtocolYet(@TempDir Path folder) throws Exception {
         EmbeddedChannel silent = connect(null);
-        EmbeddedChannel handshaking = connect(tls(folder));
+        EmbeddedChannel handshaking = connect(tls(folder, false));
         send(handshaking, TLS_RECORD);
         server.startDraining();
         assertThat(List.of(silent, handshaking, connect(null))).noneMatch(EmbeddedChannel::isOpen);

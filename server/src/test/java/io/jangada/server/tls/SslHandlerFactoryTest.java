@@ -3,15 +3,26 @@ package io.jangada.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
+import io.jangada.raft.ServerId;
 import io.jangada.server.log.ExceptionMessages;
+import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.peer.NettyPeerSockets;
+import io.jangada.server.peer.PeerEndpoints;
 import io.jangada.server.support.OnBothTlsProviders;
+import io.jangada.testing.Await;
 import io.jangada.tls.Authority;
 import io.jangada.tls.Demands;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Names;
 import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
+import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
+import io.jangada.transport.TransportLimits;
+import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.socket.SeedCalls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -50,6 +61,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -60,6 +73,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
 
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
@@ -234,6 +249,93 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"P521", "ED25519", "NO_SIGNATURE_USAGE", "ED25519_ISSUER"})
+    void httpClientThatNeedsTheJdkIsServedAtOnce(Kind kind) throws Exception {
+        for (String version : Tls.PROTOCOLS) {
+            protocols = List.of(version);
+            SslHandlerFactory port = SslHandlerFactory.forClientPort(tls("server"));
+            issue("caller", kind);
+            assertServed(connectClient(port, "127.0.0.1"), false);
+            assertServed(connectClient(port, "127.0.0.1", "h2", "http/1.1"), false);
+            issue("caller", Kind.P256);
+            assertServed(connectClient(port, "127.0.0.1", "h2"), nativeTls);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"P521", "ED25519", "NO_SIGNATURE_USAGE", "ED25519_ISSUER"})
+    void grpcClientThatNeedsTheJdkMovesThePortUntilAReload(Kind kind) throws Exception {
+        SslHandlerFactory port = SslHandlerFactory.forClientPort(tls("server"));
+        issue("caller", kind);
+        assertThat(connectClient(port, "127.0.0.1", "h2").isServed()).isEqualTo(!nativeTls);
+
+        // Neither a failure nor an ordinary certificate on the JDK affects other hosts.
+        issue("caller", Kind.UNKNOWN_CA);
+        assertThat(connectClient(port, "127.0.0.1", "h2").isServed()).isFalse();
+        issue("caller", Kind.P256);
+        assertServed(connectClient(port, "127.0.0.1", "h2"), false);
+        assertServed(connectClient(port, "127.0.0.2", "h2"), nativeTls);
+
+        issue("caller", kind);
+        assertServed(connectClient(port, "127.0.0.1", "h2"), false);
+        assertServed(connectClient(port, "127.0.0.2", "h2"), false);
+
+        issue("server", Kind.P256);
+        issue("caller", Kind.P256);
+        assertServed(connectClient(port, "127.0.0.2", "h2"), nativeTls);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"caller, ED25519", "server, ED25519", "caller, NO_SIGNATURE_USAGE", "server, P521"})
+    void firstCallReachesAPeerAlthoughOneSideNeedsTheJdk(String side, Kind kind) throws Exception {
+        host = "localhost";
+        issue("server", Kind.P256);
+        issue(side, kind);
+        var settings =
+                new TransportSettings(
+                        new ServerId(1),
+                        List.of(
+                                new Address(
+                                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                                        true)),
+                        new TreeMap<>(),
+                        1,
+                        1,
+                        "a=1",
+                        peerTls("server"),
+                        TransportLimits.DEFAULT);
+        var sockets =
+                new NettyPeerSockets(
+                        new PeerEndpoints(1, new MemoryAccount(16 << 20, "", System::nanoTime)));
+        Server server =
+                sockets.newServer(settings, ServerServiceDefinition.builder("none").build())
+                        .start();
+        try {
+            Address seed =
+                    Objects.requireNonNull(
+                            Address.ofListener("https://localhost:" + server.getPort()));
+            assertThatThrownBy(() ->
+                            SeedCalls.fetchMembers(
+                                    seed, peerTls("caller"), Await.TIMEOUT, NettyPeerSockets::new))
+                    .hasMessageContaining("unknown method");
+        } finally {
+            server.shutdownNow().awaitTermination();
+            sockets.shutdown(Await.TIMEOUT);
+        }
+    }
+
+    @Test
+    void smallWritesOfOneFlushShareARecord() throws Exception {
+        TlsPair pair = assertServed(connect(dialer(), port()), nativeTls);
+        for (int i = 0; i < 99; i++) {
+            var _ = pair.server.channel.write(Unpooled.wrappedBuffer(new byte[100]));
+        }
+        pair.server.send(100);
+        ByteBuf record = (ByteBuf) pair.server.channel.outboundMessages().element();
+        assertThat(record.getUnsignedShort(3)).as("its length").isGreaterThan(10_000);
+    }
+
     @Test
     void peerThatWasDownKeepsItsProvider() throws Exception {
         SslHandlerFactory dialer = dialer();
@@ -391,10 +493,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
     @ParameterizedTest
     @CsvSource({"true, http/1.1", "false, h2"})
     void eachPortPrefersItsOwnProtocol(boolean peerPort, String expected) throws Exception {
-        SslHandler curl = handler(jdkClient());
-        SSLParameters parameters = curl.engine().getSSLParameters();
-        parameters.setApplicationProtocols(new String[] {"h2", "http/1.1"});
-        curl.engine().setSSLParameters(parameters);
+        SslHandler curl = offering("h2", "http/1.1");
         SslHandlerFactory port = peerPort ? port() : SslHandlerFactory.forClientPort(tls("server"));
         assertServed(connect(curl, "127.0.0.1", port), nativeTls);
         assertThat(curl.engine().getApplicationProtocol()).isEqualTo(expected);
@@ -439,8 +538,22 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
     }
 
     private TlsPair connect(SslHandler caller, String address, SslHandlerFactory port) {
-        pairs.add(new TlsPair(caller, address, port));
+        pairs.add(new TlsPair(caller, address, (accepted, _) -> port.newHandler(accepted)));
         return pairs.getLast();
+    }
+
+    private TlsPair connectClient(SslHandlerFactory port, String address, String... offered)
+            throws IOException {
+        pairs.add(new TlsPair(offering(offered), address, port::newHandler));
+        return pairs.getLast();
+    }
+
+    private SslHandler offering(String... applicationProtocols) throws IOException {
+        SslHandler client = handler(jdkClient());
+        SSLParameters parameters = client.engine().getSSLParameters();
+        parameters.setApplicationProtocols(applicationProtocols);
+        client.engine().setSSLParameters(parameters);
+        return client;
     }
 
     private SslHandler handler(SslContext client) {

@@ -2,17 +2,22 @@ package io.jangada.server.tls;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCounted;
 
+import org.jspecify.annotations.Nullable;
+
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
 
 /**
  * The two ends of a TLS connection in memory, after their handshake and one byte in each direction.
@@ -65,7 +70,10 @@ final class TlsPair implements AutoCloseable {
         }
     }
 
-    TlsPair(SslHandler caller, String callerAddress, SslHandlerFactory port) {
+    TlsPair(
+            SslHandler caller,
+            String callerAddress,
+            BiFunction<Channel, ByteBuf, @Nullable SslHandler> port) {
         EmbeddedChannel accepted =
                 new EmbeddedChannel() {
                     @Override
@@ -75,8 +83,9 @@ final class TlsPair implements AutoCloseable {
                 };
         accepted.freezeTime();
         caller.setHandshakeTimeoutMillis(0);
-        server = new End(accepted, port.newHandler(accepted));
         client = new End(new EmbeddedChannel(), caller);
+        ByteBuf hello = (ByteBuf) client.channel.outboundMessages().element();
+        server = new End(accepted, Objects.requireNonNull(port.apply(accepted, hello)));
         deliver();
         client.send(1);
         server.send(1);
