@@ -196,7 +196,9 @@ public final class GrpcTransport implements Transport {
                 loops.socketLoop(type));
     }
 
-    /** A peer that calls this member knows it now, for example because it was just added. */
+    /**
+     * A peer that calls this member is running and knows it, for example after a restart or a join.
+     */
     private void reconnectEarly(ServerId peer) {
         connections(peer).forEach(OutboundConnection::reconnectEarly);
     }

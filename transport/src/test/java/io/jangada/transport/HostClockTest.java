@@ -9,7 +9,6 @@ import io.jangada.transport.internal.socket.TransportHost;
 
 import org.junit.jupiter.api.Test;
 
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
@@ -18,7 +17,7 @@ final class HostClockTest {
     private static final long NOW = 42;
 
     @Test
-    void reconnectsAndStampsHellosOnTheHostsClock() {
+    void backsOffOnTheHostsClockUntilThePeerCalls() {
         int own = FreePorts.free();
         int other = FreePorts.free();
         Queue<Runnable> backoffs = new ConcurrentLinkedQueue<>();
@@ -36,13 +35,14 @@ final class HostClockTest {
                 TestTransport peer = new TestTransport(TestTransport.settings(2, other, 1, own))) {
             hosted.start(receiver);
             Await.until(() -> backoffs.size() == PeerSockets.EVENT_LOOP_COUNT);
-            peer.start().awaitConnected();
-            assertThat(hosted.traffic().getFirst().activeOut()).isZero();
+            for (int i = 0; i < PeerSockets.EVENT_LOOP_COUNT; i++) {
+                backoffs.remove().run();
+            }
+            Await.until(() -> backoffs.size() == PeerSockets.EVENT_LOOP_COUNT);
 
-            Await.until(() -> {
-                Optional.ofNullable(backoffs.poll()).ifPresent(Runnable::run);
-                return hosted.traffic().getFirst().isConnectedSince(NOW + 1);
-            });
+            // These backoffs never end, so only the peer's call can cause the next attempts.
+            peer.start().awaitConnected();
+            Await.until(() -> hosted.traffic().getFirst().isConnectedSince(NOW + 1));
             assertThat(hosted.traffic().getFirst().helloAt()).isEqualTo(NOW);
         }
     }

@@ -77,6 +77,7 @@ public final class OutboundConnection {
     private @Nullable Future<?> reconnect;
     private int attempts;
     private int consecutiveFailures;
+    private boolean wasAccepted;
     private boolean closed;
 
     // Read by the socket's loop.
@@ -204,12 +205,13 @@ public final class OutboundConnection {
     }
 
     /**
-     * Ends the delay that follows a refusal, and any delay of a member that may be waiting for this
-     * peer to found the cluster. May be called on any thread.
+     * Ends the delay after an attempt that the peer did not accept, and any delay of a member that
+     * may be waiting for this peer to found the cluster. Two members whose accepted streams keep
+     * failing still back off. May be called on any thread.
      */
     public void reconnectEarly() {
         runOnHandshakeLoop(() -> {
-            boolean urgent = refused || helloExchange.founding().hasEmptyLog();
+            boolean urgent = refused || !wasAccepted || helloExchange.founding().hasEmptyLog();
             if (urgent && attempt == null && reconnect != null && reconnect.cancel(false)) {
                 connect();
             }
@@ -353,6 +355,7 @@ public final class OutboundConnection {
         }
         counters.failures.increment();
         refused = status.getCode() == Status.Code.FAILED_PRECONDITION;
+        wasAccepted = current.accepted;
         logFailure(current, status);
         if (current.wasStable()) {
             consecutiveFailures = 0;
