@@ -88,7 +88,7 @@ public final class RaftNode<R> implements AutoCloseable {
         this.settings = settings;
         this.host = host;
         this.bootGuard = host.bootGuard();
-        this.callbacks = new CallbackExecutor("jangada-" + self + "-callback", settings.executor());
+        this.callbacks = new CallbackExecutor("jangada-callback-" + self, settings.executor());
         this.events = new MemberEvents(self, callbacks);
         this.gate = new RequestGate(host.environment(), callbacks, this::stopReason);
         try {

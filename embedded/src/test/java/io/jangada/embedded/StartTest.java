@@ -36,7 +36,7 @@ class StartTest extends ClusterTestBase {
 
     private static boolean hasThreads(long id) {
         return Thread.getAllStackTraces().keySet().stream()
-                .anyMatch(thread -> thread.getName().startsWith("jangada-" + id + "-"));
+                .anyMatch(thread -> thread.getName().matches("jangada-[a-z]+-" + id));
     }
 
     @Test

@@ -51,7 +51,7 @@ final class RegistryBinding {
             throw failure;
         }
         Thread.ofPlatform()
-                .name("jangada-" + node.status().self() + "-metrics")
+                .name("jangada-metrics-" + node.status().self())
                 .daemon()
                 .start(binding::updateUntilClosed);
         return binding;

@@ -86,7 +86,7 @@ class RaftMetricsTest {
 
     private static boolean hasUpdateThread() {
         return Thread.getAllStackTraces().keySet().stream()
-                .anyMatch(thread -> thread.getName().equals("jangada-1-metrics"));
+                .anyMatch(thread -> thread.getName().equals("jangada-metrics-1"));
     }
 
     @Test
@@ -303,7 +303,7 @@ class RaftMetricsTest {
                 });
         try (RaftMetrics _ = bind(leader, blocking)) {
             propose(leader);
-            assertThat(blockedThread.join()).isEqualTo("jangada-1-metrics");
+            assertThat(blockedThread.join()).isEqualTo("jangada-metrics-1");
             for (int i = 0; i < 10; i++) {
                 propose(leader);
             }

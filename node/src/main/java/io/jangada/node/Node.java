@@ -143,7 +143,7 @@ public final class Node<R> implements AutoCloseable {
                         versions);
         member.context.log().setWriter(log);
         PartScheduler scheduler = clock instanceof PartScheduler given ? given : clock::now;
-        this.threads = scheduler.newRunner("jangada-" + config.self(), member::fail);
+        this.threads = scheduler.newRunner(config.self().toString(), member::fail);
         disk.forEach((lane, signal) ->
                 threads.start(
                         lane.name().toLowerCase(Locale.ROOT),
@@ -176,7 +176,7 @@ public final class Node<R> implements AutoCloseable {
                         member.driver.requestQueues());
         threads.startNonBlocking(
                 "raft", append.deferDuring(watchdog.watch(member.driver())), driver, config.tick());
-        this.watchdogThread = scheduler.newRunner("jangada-" + config.self(), member::fail);
+        this.watchdogThread = scheduler.newRunner(config.self().toString(), member::fail);
         watchdogThread.start(
                 "watchdog", this::watchdogTurn, new WakeSignal(), RequestWatchdog.PERIOD_NANOS);
     }

@@ -93,7 +93,7 @@ class NodeThreadsTest {
             long first = add(node);
             CompletableFuture<SaveSnapshotOutcome> saved = node.saveSnapshot();
             try {
-                assertThat(writer).succeedsWithin(PATIENCE).isEqualTo("jangada-1-snapshot");
+                assertThat(writer).succeedsWithin(PATIENCE).isEqualTo("jangada-snapshot-1");
                 second = add(node);
             } finally {
                 release.complete(null);
@@ -113,7 +113,7 @@ class NodeThreadsTest {
                                                     + Thread.currentThread().getName())
                             .join();
             assertThat(((QueryOutcome.Answered<String>) read).value())
-                    .isEqualTo("2 on jangada-1-apply");
+                    .isEqualTo("2 on jangada-apply-1");
         }
     }
 
@@ -195,6 +195,6 @@ class NodeThreadsTest {
                     });
             assertThat(leads).succeedsWithin(PATIENCE);
         }
-        assertThat(events).endsWith("LEADER on jangada-1-raft", "no leader");
+        assertThat(events).endsWith("LEADER on jangada-raft-1", "no leader");
     }
 }

@@ -73,7 +73,7 @@ class ElectionTimeoutsTest {
         } finally {
             log.removeHandler(warnings);
         }
-        assertThat(threads).containsExactly("jangada-1-log");
+        assertThat(threads).containsExactly("jangada-log-1");
         assertThat(lines)
                 .containsExactly(
                         "lease reads fall back to ReadIndex: member 2 has an election timeout of"

@@ -136,7 +136,7 @@ public final class GuardedEngine implements AutoCloseable {
             IllegalStateException violation = new IllegalStateException("disk read on " + thread);
             violations.add(violation);
             throw violation;
-        } else if (!thread.getName().endsWith("-apply")) {
+        } else if (!thread.getName().startsWith("jangada-apply-")) {
             diskReads.incrementAndGet();
             if (failing) {
                 throw EngineException.failure("cannot read 000007.sst", null);

@@ -16,18 +16,20 @@ import java.util.function.Supplier;
 final class EventLoopRunner implements PartRunner {
     private record Started(String name, EventLoopPart part) {}
 
-    private final String name;
+    private final String memberId;
     private final BiConsumer<String, Throwable> onFailure;
     private final ScheduledExecutorService loop;
     private final PartThreads threads;
     private final List<Started> onLoop = new CopyOnWriteArrayList<>();
 
     EventLoopRunner(
-            String name, BiConsumer<String, Throwable> onFailure, ScheduledExecutorService loop) {
-        this.name = name;
+            String memberId,
+            BiConsumer<String, Throwable> onFailure,
+            ScheduledExecutorService loop) {
+        this.memberId = memberId;
         this.onFailure = onFailure;
         this.loop = loop;
-        this.threads = new PartThreads(name, onFailure);
+        this.threads = new PartThreads(memberId, onFailure);
     }
 
     @Override
@@ -38,7 +40,7 @@ final class EventLoopRunner implements PartRunner {
     @Override
     public void startNonBlocking(String partName, Part part, WakeSignal signal, long idleNanosMax) {
         EventLoopPart started = new EventLoopPart(loop, part, signal, idleNanosMax);
-        onLoop.add(new Started(name + "-" + partName, started));
+        onLoop.add(new Started(PartThreads.threadName(partName, memberId), started));
         started.wake();
     }
 

@@ -21,10 +21,10 @@ record SystemScheduler(@Nullable ScheduledExecutorService loop) implements PartS
     }
 
     @Override
-    public PartRunner newRunner(String name, BiConsumer<String, Throwable> onFailure) {
+    public PartRunner newRunner(String memberId, BiConsumer<String, Throwable> onFailure) {
         return loop == null
-                ? new PartThreads(name, onFailure)
-                : new EventLoopRunner(name, onFailure, loop);
+                ? new PartThreads(memberId, onFailure)
+                : new EventLoopRunner(memberId, onFailure, loop);
     }
 
     @Override

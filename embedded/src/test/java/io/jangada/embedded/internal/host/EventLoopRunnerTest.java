@@ -107,7 +107,7 @@ final class EventLoopRunnerTest {
         });
         runner.reportFailures();
 
-        assertThat(reports).containsExactly("test-raft failed: out of memory");
+        assertThat(reports).containsExactly("jangada-raft-test failed: out of memory");
         assertThat(turns).hasValue(2);
     }
 

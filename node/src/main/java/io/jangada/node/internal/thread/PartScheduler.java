@@ -20,8 +20,8 @@ public interface PartScheduler extends Clock {
      *
      * @param onFailure receives the cause when a part throws. That part gets no more turns
      */
-    default PartRunner newRunner(String name, BiConsumer<String, Throwable> onFailure) {
-        return new PartThreads(name, onFailure);
+    default PartRunner newRunner(String memberId, BiConsumer<String, Throwable> onFailure) {
+        return new PartThreads(memberId, onFailure);
     }
 
     /**

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 public final class PartThreads implements PartRunner {
     private static final long REPORT_RETRY_NANOS = 10_000_000;
 
-    private final String namePrefix;
+    private final String memberId;
     private final BiConsumer<String, Throwable> onThreadFailure;
     private final List<Thread> threads = new ArrayList<>();
     private final List<WakeSignal> signals = new ArrayList<>();
@@ -29,15 +29,15 @@ public final class PartThreads implements PartRunner {
     private @Nullable Thread closer;
 
     /** The callback is invoked when a thread dies of an exception that its part threw. */
-    public PartThreads(String namePrefix, BiConsumer<String, Throwable> onThreadFailure) {
-        this.namePrefix = namePrefix;
+    public PartThreads(String memberId, BiConsumer<String, Throwable> onThreadFailure) {
+        this.memberId = memberId;
         this.onThreadFailure = onThreadFailure;
     }
 
     @Override
     public void start(String partName, Part part, WakeSignal signal, long idleNanosMax) {
         Thread thread =
-                new Thread(() -> run(part, signal, idleNanosMax), namePrefix + "-" + partName);
+                new Thread(() -> run(part, signal, idleNanosMax), threadName(partName, memberId));
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler(this::report);
         threads.add(thread);
@@ -47,7 +47,7 @@ public final class PartThreads implements PartRunner {
 
     @Override
     public Supplier<List<StackTraceElement>> stackOf(String partName) {
-        String name = namePrefix + "-" + partName;
+        String name = threadName(partName, memberId);
         Thread thread =
                 threads.stream()
                         .filter(each -> each.getName().equals(name))
@@ -69,6 +69,11 @@ public final class PartThreads implements PartRunner {
                 LockSupport.parkNanos(REPORT_RETRY_NANOS);
             }
         } while (!stopped);
+    }
+
+    /** The role comes first, because Linux shows only 15 characters of a thread's name. */
+    public static String threadName(String role, String memberId) {
+        return "jangada-" + role + "-" + memberId;
     }
 
     public static String describeFailure(String partName, Throwable cause) {
@@ -101,7 +106,7 @@ public final class PartThreads implements PartRunner {
 
     @Override
     public void runShutdown(Runnable shutdown, long waitNanos) {
-        closer = new Thread(shutdown, namePrefix + "-close");
+        closer = new Thread(shutdown, threadName("close", memberId));
         closer.setDaemon(true);
         closer.start();
         join(closer, waitNanos);

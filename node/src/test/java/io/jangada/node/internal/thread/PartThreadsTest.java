@@ -57,7 +57,7 @@ class PartThreadsTest {
 
         assertThat(reported)
                 .succeedsWithin(1, TimeUnit.MINUTES)
-                .isEqualTo("test-apply failed: out of memory");
+                .isEqualTo("jangada-apply-test failed: out of memory");
         threads.stop(Thread.currentThread());
     }
 

@@ -106,13 +106,15 @@ public final class TestProcess implements AutoCloseable {
     }
 
     /**
-     * Returns the operating system's ID of the member's thread whose name ends with {@code
-     * threadName}.
+     * Returns the operating system's ID of the member's thread with the role {@code threadName}.
      */
     public long threadId(String threadName) {
         String threads = jcmd("Thread.print");
         Matcher line =
-                Pattern.compile("(?m)^\"jangada-\\w+-" + threadName + "[-0-9]*\".* nid=([0-9]+) ")
+                Pattern.compile(
+                                "(?m)^\"jangada-(?:\\w+-)?"
+                                        + threadName
+                                        + "[-0-9a-f]*\".* nid=([0-9]+) ")
                         .matcher(threads);
         assertThat(line.find()).as("%s", threads).isTrue();
         return Long.parseLong(line.group(1));
