@@ -235,7 +235,10 @@ public record Config(
         return requestTimeout / 8;
     }
 
-    /** Returns the interval at which an idle member checks its timers, in nanoseconds. */
+    /**
+     * Returns the interval at which a member checks its timers, in nanoseconds. An idle member
+     * checks them only at each heartbeat.
+     */
     public long tick() {
         return Math.min(core.electionTimeoutMin() / 20, core.heartbeat() / 2);
     }

@@ -631,7 +631,7 @@ public final class Member<R> {
         return inbox;
     }
 
-    /** Returns the part that runs the Raft protocol. Run it at least every {@link Config#tick}. */
+    /** Returns the part that runs the Raft protocol. Run it every {@link Config#tick}, or when its {@link Part#patience} says so. */
     public Part driver() {
         return driver;
     }

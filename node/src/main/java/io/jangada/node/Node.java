@@ -175,7 +175,7 @@ public final class Node<R> implements AutoCloseable {
                         member.context.reads(),
                         member.driver.requestQueues());
         threads.startNonBlocking(
-                "raft", append.deferDuring(watchdog.watch(member.driver())), driver, config.tick());
+                "raft", append.deferDuring(watchdog.watch(member.driver())), driver, UNTIMED_IDLE_NANOS);
         this.watchdogThread = scheduler.newRunner(config.self().toString(), member::fail);
         watchdogThread.start(
                 "watchdog", this::watchdogTurn, new WakeSignal(), RequestWatchdog.PERIOD_NANOS);
@@ -523,7 +523,7 @@ public final class Node<R> implements AutoCloseable {
 
     /**
      * Returns the replication progress of all other members, ordered by id, or an empty list unless
-     * this member leads. The figures are up to one {@link Config#tick()} old.
+     * this member leads. The figures are up to one heartbeat interval old.
      */
     public List<FollowerStatus> followers() {
         return member.followers();

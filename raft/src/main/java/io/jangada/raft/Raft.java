@@ -394,6 +394,17 @@ public final class Raft {
     }
 
     /**
+     * Returns the nanoseconds from {@code now} until the heartbeat interval ends: zero or negative
+     * if it has ended. The driver of an idle leader may sleep for that long. The result is valid
+     * only after the first tick.
+     *
+     * @param now a time on the same clock as {@link Input.Tick}
+     */
+    public long untilHeartbeat(long now) {
+        return state.timers.nanosUntilHeartbeat(now);
+    }
+
+    /**
      * Returns the last term that is durable. Entries may have been committed by the leader of a
      * newer term, and a snapshot of them must not become durable before that term does.
      */

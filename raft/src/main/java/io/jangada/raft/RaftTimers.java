@@ -116,6 +116,11 @@ final class RaftTimers {
         return electionTimeoutNanos - (timeNanos - originNanos - electionStartNanos);
     }
 
+    /** The time left in the heartbeat interval at the given reading of the driver's clock. */
+    long nanosUntilHeartbeat(long timeNanos) {
+        return settings.heartbeat() - (timeNanos - originNanos - lastHeartbeatNanos);
+    }
+
     boolean isElectionDue() {
         return nowNanos - electionStartNanos >= electionTimeoutNanos;
     }

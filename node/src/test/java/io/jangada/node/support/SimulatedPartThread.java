@@ -6,10 +6,14 @@ import io.jangada.node.Part;
  * Runs a part either at every call, or as its thread would: only when woken or after its idle time.
  */
 public final class SimulatedPartThread {
-    private static final long IDLE_NANOS = 50 * VirtualCluster.MILLISECOND;
+    public long idleNanosMax = 50 * VirtualCluster.MILLISECOND;
 
     public boolean sleepsWhenIdle;
     public int wakes;
+
+    /** The turns that followed a full sleep. */
+    public int timedTurns;
+
     private long sleepUntil;
 
     void wake() {
@@ -24,8 +28,9 @@ public final class SimulatedPartThread {
         if (now < sleepUntil) {
             return false;
         }
+        timedTurns += sleepUntil == Long.MIN_VALUE ? 0 : 1;
         boolean worked = part.turn();
-        sleepUntil = worked ? now : now + part.patience(IDLE_NANOS);
+        sleepUntil = worked ? Long.MIN_VALUE : now + part.patience(idleNanosMax);
         return worked;
     }
 }

@@ -25,6 +25,9 @@ final class EventLoopPart {
     /** The timer is not moved for less than this, which is also the slack of Linux's timers. */
     private static final long TIMER_SLACK_NANOS = 50_000;
 
+    /** The timer may expire this much too early: a spare turn costs less than moving it often. */
+    private static final long TIMER_EARLY_NANOS_MAX = 50_000_000;
+
     private final ScheduledExecutorService loop;
     private final Part part;
     private final WakeSignal signal;
@@ -88,11 +91,11 @@ final class EventLoopPart {
         }
     }
 
-    /** A timer that is due earlier stays, because a spare turn costs less than moving it often. */
     private void setTimer(long delayNanos) {
         long dueNanos = System.nanoTime() + delayNanos;
         if (timer != null) {
-            if (timerDueNanos - dueNanos <= TIMER_SLACK_NANOS) {
+            long lateNanos = timerDueNanos - dueNanos;
+            if (lateNanos <= TIMER_SLACK_NANOS && -lateNanos <= TIMER_EARLY_NANOS_MAX) {
                 return;
             }
             timer.cancel(false);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -73,6 +74,35 @@ final class EventLoopRunnerTest {
         signal.run();
         Await.until(() -> turns.get() >= 3);
         assertThat(turns).hasValue(3);
+    }
+
+    @Test
+    void muchLaterDeadlineReplacesTheTimer() {
+        try (var timers = new ScheduledThreadPoolExecutor(1)) {
+            timers.setRemoveOnCancelPolicy(true);
+            timers.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+            Part part =
+                    new Part() {
+                        @Override
+                        public boolean turn() {
+                            return false;
+                        }
+
+                        @Override
+                        public long patience(long usual) {
+                            return turns.incrementAndGet() == 1 ? usual / 2 : usual;
+                        }
+                    };
+            var onLoop = new EventLoopPart(timers, part, signal, DAY_NANOS);
+            onLoop.wake();
+            Await.until(() -> timers.getCompletedTaskCount() == 1);
+            Runnable first = timers.getQueue().element();
+
+            signal.run();
+            Await.until(() -> timers.getCompletedTaskCount() == 2);
+
+            assertThat(timers.getQueue()).hasSize(1).doesNotContain(first);
+        }
     }
 
     /** The loop takes up a scheduled task only after it has polled its sockets. */

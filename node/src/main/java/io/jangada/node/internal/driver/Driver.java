@@ -83,6 +83,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
     private final MembershipCoordinator membership;
     private final SnapshotCoordinator snapshots;
     private final RepairCoordinator repairs;
+    private final TickPacer pacer;
     private final List<DeadlineQueue<?>> requestQueues;
 
     // Read once in each turn, after the arrival of all its events.
@@ -113,6 +114,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         this.member = member;
         this.turnNanos = member.clock().now();
         this.lastTickNanos = turnNanos - config.tick();
+        this.pacer = new TickPacer(config, turnNanos);
         this.recorder =
                 new FlightRecorder(
                         journal.disk(), config.blackBoxBytes(), config.self(), config.core());
@@ -219,6 +221,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                         protocol.nanosUntilElection(facts(), now),
                         proposals.batcher().nanosUntilDue(now));
         next = protocol.awaitsApplier() ? Math.min(next, APPLIER_POLL_NANOS) : next;
+        next = Math.min(next, pacer.sleepNanosMax(protocol.core(), now));
         return stopped ? defaultNanos : Math.clamp(next, 0, defaultNanos);
     }
 
@@ -250,7 +253,11 @@ public final class Driver<R> implements Part, ProtocolRunner {
             step(new ProtocolInput.TimersPolled());
         }
         boolean proposed = proposals.dispatch(turnNanos, ticked, this::receive);
-        boolean worked = reads.dispatch(turnNanos, ticked) || proposed || !events.isEmpty();
+        boolean dispatched = reads.dispatch(turnNanos, ticked) || proposed;
+        if (dispatched || (ticked && hasUnfinishedWork())) {
+            pacer.onWork(turnNanos);
+        }
+        boolean worked = dispatched || !events.isEmpty();
         if (ticked) {
             tick(turnNanos);
         }
@@ -258,6 +265,15 @@ public final class Driver<R> implements Part, ProtocolRunner {
             finishTurn(turnNanos, ticked);
         }
         return worked;
+    }
+
+    private boolean hasUnfinishedWork() {
+        Status status = published.status();
+        return status.leader() == null
+                || status.lastApplied() < status.lastLogIndex()
+                || member.proposals().pending() > 0
+                || member.reads().pending() > 0
+                || protocol.isRepairing();
     }
 
     /** Returns whether the turn is a tick. */
@@ -315,6 +331,9 @@ public final class Driver<R> implements Part, ProtocolRunner {
     }
 
     private void handle(DriverInbox.Event event) {
+        if (!(event instanceof DriverInbox.FrameReceived)) {
+            pacer.onWork(turnNanos);
+        }
         switch (event) {
             case DriverInbox.FrameReceived received -> {
                 if (!proposals.batcher().tryHold(received)) {
@@ -388,6 +407,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
     private void receive(DriverInbox.FrameReceived received) {
         ServerId from = received.from();
         PeerMessage message = PeerCodec.decode(received.frame());
+        pacer.onReceived(message, turnNanos);
         if (!protocol.accepts(facts(), message)) {
             return;
         }

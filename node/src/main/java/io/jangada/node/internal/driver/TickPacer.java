@@ -1,0 +1,62 @@
+package io.jangada.node.internal.driver;
+
+import io.jangada.node.Config;
+import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.raft.Message;
+import io.jangada.raft.Raft;
+import io.jangada.raft.Standing;
+
+/**
+ * Decides how long the driver may sleep between two ticks. A member that only exchanges heartbeats
+ * ticks when it sends or receives one. Any other member wakes every {@link Config#tick}. Owned by
+ * the driver.
+ */
+final class TickPacer {
+    /** A leadership transfer, which is the longest exchange with a deadline, takes at most two. */
+    private static final int IDLE_AFTER_ELECTION_TIMEOUTS = 2;
+
+    private final long tickNanos;
+    private final long heartbeatNanos;
+    private final long idleAfterNanos;
+
+    private long workedAtNanos;
+    private long heardAtNanos;
+
+    TickPacer(Config config, long now) {
+        this.tickNanos = config.tick();
+        this.heartbeatNanos = config.core().heartbeat();
+        this.idleAfterNanos = IDLE_AFTER_ELECTION_TIMEOUTS * config.core().electionTimeoutMin();
+        this.workedAtNanos = now;
+        this.heardAtNanos = now;
+    }
+
+    /** Notes that the member has work beside heartbeats, or waits for some to finish. */
+    void onWork(long now) {
+        workedAtNanos = now;
+    }
+
+    void onReceived(PeerMessage message, long now) {
+        heardAtNanos = now;
+        boolean routine =
+                message instanceof PeerMessage.Heartbeat
+                        || message instanceof PeerMessage.Progress
+                        || (message instanceof PeerMessage.Core core
+                                && core.message() instanceof Message.HeartbeatReply);
+        if (!routine) {
+            onWork(now);
+        }
+    }
+
+    /** Returns at least one tick. */
+    long sleepNanosMax(Raft raft, long now) {
+        if (now - workedAtNanos < idleAfterNanos
+                || (now - heardAtNanos >= heartbeatNanos + tickNanos
+                        && raft.members().all().size() > 1)) {
+            return tickNanos;
+        }
+        // A follower's timer expires only if the next heartbeat is late.
+        return raft.status().role() == Standing.LEADER
+                ? Math.max(tickNanos, raft.untilHeartbeat(now))
+                : heartbeatNanos + tickNanos;
+    }
+}
