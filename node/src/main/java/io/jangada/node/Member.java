@@ -631,7 +631,10 @@ public final class Member<R> {
         return inbox;
     }
 
-    /** Returns the part that runs the Raft protocol. Run it every {@link Config#tick}, or when its {@link Part#patience} says so. */
+    /**
+     * Returns the part that runs the Raft protocol. Run it every {@link Config#tick}, or when its
+     * {@link Part#patience} says so.
+     */
     public Part driver() {
         return driver;
     }
@@ -672,8 +675,8 @@ public final class Member<R> {
     }
 
     /**
-     * Returns the part that writes, sends, downloads and reads snapshots. Run it at least twice a
-     * second, and sooner if its {@link Part#patience} says so.
+     * Returns the part that writes, sends, downloads and reads snapshots. Run it when it is woken,
+     * and when its {@link Part#patience} says so.
      */
     public Part snapshotWorker() {
         return snapshotWorker;

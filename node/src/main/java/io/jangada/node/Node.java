@@ -75,13 +75,12 @@ import java.util.function.Supplier;
  */
 public final class Node<R> implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Node.class.getName());
-    private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** {@link StateMachine#maintain} is promised two calls a second. */
+    private static final long APPLY_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** For the parts that are woken for their work, or state their own deadlines. */
     private static final long UNTIMED_IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    /** A killed process loses at most this much of an idle member's recorded heartbeats. */
-    private static final long RECORDER_IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** How long {@link #close} waits for a durable state machine's flush, and how often it asks. */
     private static final long CLOSE_FLUSH_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -152,17 +151,17 @@ public final class Node<R> implements AutoCloseable {
                         UNTIMED_IDLE_NANOS));
         if (config.blackBoxBytes() > 0) {
             WakeSignal box = new WakeSignal();
-            threads.start("box", member.driver.recorder().paced(box), box, RECORDER_IDLE_NANOS);
+            threads.start("box", member.driver.recorder().paced(box), box, UNTIMED_IDLE_NANOS);
         }
         WakeSignal catchUp = new WakeSignal();
         threads.start("catchup", member.catchUpWorker(catchUp), catchUp, UNTIMED_IDLE_NANOS);
         threads.start("log", log, logSignal, UNTIMED_IDLE_NANOS);
-        threads.start("apply", member.applier(), apply, IDLE_NANOS);
+        threads.start("apply", member.applier(), apply, APPLY_IDLE_NANOS);
         var stalls =
                 new ApplyStallLogger(
                         config.self(), new MemberNames(names), threads.stackOf("apply"), log);
         member.driver.applyMonitor().setListener(stalls);
-        threads.start("snapshot", member.snapshotWorker(), snapshot, IDLE_NANOS);
+        threads.start("snapshot", member.snapshotWorker(), snapshot, UNTIMED_IDLE_NANOS);
         // Wake the append thread only at the end of the driver's turn. Otherwise it would fsync the
         // turn's first append alone, costing two fsyncs, acknowledgements and commits for one
         // batch.
@@ -175,7 +174,10 @@ public final class Node<R> implements AutoCloseable {
                         member.context.reads(),
                         member.driver.requestQueues());
         threads.startNonBlocking(
-                "raft", append.deferDuring(watchdog.watch(member.driver())), driver, UNTIMED_IDLE_NANOS);
+                "raft",
+                append.deferDuring(watchdog.watch(member.driver())),
+                driver,
+                UNTIMED_IDLE_NANOS);
         this.watchdogThread = scheduler.newRunner(config.self().toString(), member::fail);
         watchdogThread.start(
                 "watchdog", this::watchdogTurn, new WakeSignal(), RequestWatchdog.PERIOD_NANOS);

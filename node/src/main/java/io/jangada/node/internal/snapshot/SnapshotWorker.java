@@ -367,7 +367,17 @@ public final class SnapshotWorker implements Part {
                         || activeRestore != null
                         || spaceLow
                         || (exporter != null && exporter.isPreparing());
-        return active ? Math.min(usualNanos, ACTIVE_POLL_NANOS) : usualNanos;
+        return Math.min(usualNanos, active ? ACTIVE_POLL_NANOS : nanosUntilScrub());
+    }
+
+    /** The turn that scrubs also finds out whether an older snapshot has to be deleted. */
+    private long nanosUntilScrub() {
+        Manifest newest = files.newest();
+        if (newest == null) {
+            return Long.MAX_VALUE;
+        }
+        long elapsedNanos = newest.chunks() == 0 ? 0 : clock.now() - scrubbedAtNanos;
+        return Math.max(ACTIVE_POLL_NANOS, SCRUB_INTERVAL_NANOS - elapsedNanos);
     }
 
     private void publishNewest() {

@@ -197,7 +197,8 @@ final class SnapshotWorkerTest {
     void pollsOnlyWhileATransferIsInProgress() {
         long second = 1_000_000_000;
         Snapshot snapshot = writer.write(5);
-        assertThat(writer.worker.patience(second)).isEqualTo(second);
+        assertThat(writer.worker.patience(Long.MAX_VALUE)).as("until the scrub").isEqualTo(second);
+        assertThat(downloader.worker.patience(Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
 
         downloader.worker.download(S1, snapshot, List.of());
         downloader.turn();
