@@ -46,12 +46,17 @@ public final class SimHost<R> {
     private static final int CATCH_UP = FIRST_LANE + LANES.size();
     private static final int AGENT_COUNT = CATCH_UP + 1;
 
-    /** How often an idle agent polls for work, as the product's threads do. */
+    /** How often an idle agent is polled. A sleeping agent gets no turn from that. */
     private static final long IDLE_NANOS = 500_000_000;
 
     private static final long SNAPSHOT_IDLE_NANOS = 50_000_000;
 
-    /** The catch-up worker is only polled. At its own pace it would dominate a quiet run. */
+    /** Longer than any run, so that a lost wake-up stalls the member. */
+    private static final long SLEEP_NANOS_MAX = 86_400_000_000_000L;
+
+    /**
+     * The catch-up worker runs only at its polls. At its own pace it would dominate a quiet run.
+     */
     private static final long CATCH_UP_IDLE_NANOS = 100_000_000;
 
     private final SimWorld<R> world;
@@ -75,6 +80,9 @@ public final class SimHost<R> {
 
     /** The polling interval of each agent while it is idle. */
     private final long[] idleNanos = new long[AGENT_COUNT];
+
+    /** Until when each agent sleeps unless it is woken, on this host's clock. */
+    private final long[] sleepsUntil = new long[AGENT_COUNT];
 
     /**
      * Incremented at each start and crash, so that events scheduled for an earlier process are
@@ -299,7 +307,7 @@ public final class SimHost<R> {
             agents.add(started.disk(lane));
         }
         if (isShipped()) {
-            agents.add(started.catchUpWorker(() -> {}));
+            agents.add(started.catchUpWorker(() -> endSleep(CATCH_UP)));
         }
         for (int agent = 0; agent < agents.size(); agent++) {
             woken[agent] = false;
@@ -364,7 +372,7 @@ public final class SimHost<R> {
         after(
                 idleNanos[agent],
                 () -> {
-                    wake(agent);
+                    scheduleRun(agent);
                     schedulePoll(agent);
                 });
     }
@@ -382,6 +390,15 @@ public final class SimHost<R> {
     }
 
     private void wake(int agent) {
+        endSleep(agent);
+        scheduleRun(agent);
+    }
+
+    private void endSleep(int agent) {
+        sleepsUntil[agent] = Long.MIN_VALUE;
+    }
+
+    private void scheduleRun(int agent) {
         if (woken[agent]) {
             return;
         }
@@ -409,7 +426,7 @@ public final class SimHost<R> {
         checkQueueLimits(agent);
         crashPoints.beginAgentRun();
         try {
-            worked = agents.get(agent).turn();
+            worked = turnUnlessAsleep(agent);
         } catch (DiskFaultModel.SimulatedCrash lost) {
             crashAndRestart(crashPoints.isPowerCut(), crashPoints.downNanos());
             return;
@@ -426,6 +443,25 @@ public final class SimHost<R> {
         } else if (agent != CATCH_UP) {
             scheduleEarlyWake(agent);
         }
+    }
+
+    /** As in a real member, every agent but the applier sleeps for as long as it says. */
+    private boolean turnUnlessAsleep(int agent) {
+        Part part = agents.get(agent);
+        if (!isShipped() || agent == APPLIER) {
+            return part.turn();
+        }
+        long now = clock.read(world.now());
+        if (now < sleepsUntil[agent]) {
+            return false;
+        }
+        endSleep(agent);
+        boolean worked = part.turn();
+        long sleepNanos = worked || woken[agent] ? 0 : part.patience(SLEEP_NANOS_MAX);
+        if (sleepNanos > idleNanos[agent]) {
+            sleepsUntil[agent] = now + sleepNanos;
+        }
+        return worked;
     }
 
     /** Schedules a wake-up if the agent needs one before its next poll. */
