@@ -28,6 +28,7 @@ final class Housekeeping implements AutoCloseable {
     private final Scheduler scheduler = new Scheduler();
     private final LeaseTimer leases;
     private final Scheduler.Slot publisherSlot = scheduler.newSlot("publishing the attributes");
+    private final Scheduler.Slot readinessSlot = scheduler.newSlot("the readiness check");
     private final AttributePublisher publisher;
     private final StoreScrubber scrubber;
     private final ConsistencyCheckRunner checks;
@@ -49,7 +50,15 @@ final class Housekeeping implements AutoCloseable {
         leases = new LeaseTimer(replica, clock, new SecureRandom()::nextLong, leaseSlot::wake);
         publisher = new AttributePublisher(config, state, replica, publisherSlot::wake);
         scrubber = new StoreScrubber(state.store, config.scrubInterval(), clock);
-        checks = new ConsistencyCheckRunner(state, replica, stop, onTrustChanged);
+        checks =
+                new ConsistencyCheckRunner(
+                        state,
+                        replica,
+                        stop,
+                        () -> {
+                            onTrustChanged.run();
+                            readinessSlot.wake();
+                        });
         state.applied.connect(() -> {
             leases.onApplied();
             publisher.onApplied();
@@ -65,7 +74,8 @@ final class Housekeeping implements AutoCloseable {
         Scheduler.Slot checkSlot = scheduler.newBlockingSlot("the consistency check");
         state.checkerWork.connect(checkSlot::wake);
         checkSlot.start(checks);
-        scheduler.newSlot("the readiness check").start(readiness);
+        node.addListener(ReadinessMonitor.listener(readinessSlot::wake));
+        readinessSlot.start(readiness);
         admission.monitor(EventLoops.connections(), scheduler, state.clock);
         AutoCompaction.Policy retention = config.compaction();
         if (retention != null) {

@@ -3,6 +3,7 @@ package io.jangada.server.member;
 import io.jangada.node.Part;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
+import io.jangada.node.internal.driver.ReadinessListener;
 import io.jangada.server.etcd.state.ServerReadiness;
 
 import java.lang.System.Logger.Level;
@@ -10,12 +11,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Polls a member's readiness (which also changes as time passes), and logs when it is lost and
- * regained.
+ * Logs when a member's readiness is lost and regained. A loss wakes it, and it then polls, because
+ * the grace periods end with time.
  */
 final class ReadinessMonitor implements Part {
     private static final System.Logger LOG = System.getLogger(ReadinessMonitor.class.getName());
-    private static final long READY_POLL_MILLIS = 250;
+
+    /** Corrects the health after a loss that was too short for a tick of the node to see. */
+    private static final long READY_POLL_MILLIS = 10_000;
+
     private static final long NOT_READY_POLL_MILLIS = 50;
 
     private final ServerReadiness readiness;
@@ -31,6 +35,21 @@ final class ReadinessMonitor implements Part {
         this.readiness = readiness;
         this.wasReady = wasReady;
         this.afterPoll = afterPoll;
+    }
+
+    /** Returns a listener that calls {@code wake} when its node is not ready. */
+    static ReadinessListener listener(Runnable wake) {
+        return new ReadinessListener() {
+            @Override
+            public void notReady() {
+                wake.run();
+            }
+
+            @Override
+            public void noLeader() {
+                wake.run();
+            }
+        };
     }
 
     @Override

@@ -328,6 +328,9 @@ public final class Driver<R> implements Part, ProtocolRunner {
         membership.versions().update(now, raft.members(), leader().id() != null);
         snapshots.serveRequests(now, status);
         published.notifyListeners(membership.tracker());
+        if (ticked && ReadinessRules.isImpaired(this)) {
+            published.listeners().announceNotReady();
+        }
     }
 
     private void handle(DriverInbox.Event event) {

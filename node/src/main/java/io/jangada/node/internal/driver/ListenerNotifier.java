@@ -111,6 +111,14 @@ public final class ListenerNotifier {
         notifyListeners();
     }
 
+    void announceNotReady() {
+        for (Registration each : registrations) {
+            if (each.listener instanceof ReadinessListener listener) {
+                call(each, listener::notReady);
+            }
+        }
+    }
+
     /** Tells all listeners that there is no leader, as their last event. */
     void stop() {
         synchronized (this) {

@@ -19,6 +19,18 @@ import java.util.function.Supplier;
 public record ReadinessRules(
         Driver<?> driver, StartupGate startup, @Nullable BootGuard guard, Supplier<Stats> stats) {
 
+    /**
+     * Whether a cause applies that can end the readiness of a running member. Unlike {@link
+     * #current} it never locks, so the Raft thread may ask.
+     */
+    static boolean isImpaired(Driver<?> driver) {
+        return driver.published().status().leader() == null
+                || driver.isBehind()
+                || driver.repairs().state().isHalted()
+                || driver.repairs().awaitsSnapshot()
+                || driver.applyMonitor().isStuck();
+    }
+
     public Readiness current() {
         Status status = driver.published().status();
         if (driver.isStopped()) {
