@@ -33,8 +33,6 @@ final class RocksDbEngine implements StorageEngine {
 
     private static final System.Logger LOG = System.getLogger(RocksDbEngine.class.getName());
 
-    private static final long ERROR_POLL_MILLIS = 250;
-
     /** The free space is measured at each poll, and after this many written bytes. */
     private static final long MEASURE_INTERVAL_BYTES = 1 << 20;
 
@@ -60,6 +58,7 @@ final class RocksDbEngine implements StorageEngine {
     private final ExecutorService compactor =
             Executors.newSingleThreadExecutor(threads("jangada-store-compact"));
 
+    private final EnginePoller poller = new EnginePoller(flusher, this::poll);
     private final AtomicBoolean mergeQueued = new AtomicBoolean();
 
     /** RocksDB has run out of space, and has not resumed yet. */
@@ -94,15 +93,16 @@ final class RocksDbEngine implements StorageEngine {
             failure.set(EngineException.corruption(known, null));
             compactIntactTablesOnly();
         }
-        var unused =
-                flusher.scheduleWithFixedDelay(
-                        this::poll, ERROR_POLL_MILLIS, ERROR_POLL_MILLIS, TimeUnit.MILLISECONDS);
+        poller.start();
     }
 
     private void poll() {
         updateKeyLimit();
         space.measure();
         pollError();
+        if (isDiskFull()) {
+            poller.onActivity(); // Writes are refused until a poll finds room.
+        }
     }
 
     private void updateKeyLimit() {
@@ -341,6 +341,7 @@ final class RocksDbEngine implements StorageEngine {
 
     /** Returns false if the disk is full. */
     private boolean tryCall(Call call) {
+        poller.onActivity();
         database.acquire();
         try {
             call.run();
