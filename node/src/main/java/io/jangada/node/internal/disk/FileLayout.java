@@ -3,6 +3,7 @@ package io.jangada.node.internal.disk;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /** Constants and helpers of the segment file format: alignment, file names and checksum mixing. */
@@ -63,7 +64,13 @@ public final class FileLayout {
     /** CRC32C of {@code length} bytes at {@code at}. */
     public static int crc(ByteBuffer bytes, int at, int length) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(at, length));
+        if (bytes.hasArray()) {
+            // Recovery comes here three times for each record, before the JVM can elide a slice.
+            Objects.checkFromIndexSize(at, length, bytes.limit());
+            crc.update(bytes.array(), bytes.arrayOffset() + at, length);
+        } else {
+            crc.update(bytes.slice(at, length));
+        }
         return (int) crc.getValue();
     }
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -26,8 +27,7 @@ import java.util.function.ToLongFunction;
  * only reports; {@link WalReplayer} decides what is kept.
  */
 public final class WalSegmentScan {
-    private static final ByteBuffer ZERO_BLOCK =
-            ByteBuffer.allocate(FileLayout.BLOCK).asReadOnlyBuffer();
+    private static final byte[] ZEROS = new byte[FileLayout.BLOCK];
 
     public final WalSegment segment;
     final long size;
@@ -41,6 +41,19 @@ public final class WalSegmentScan {
     private boolean hasCorruptIdentifier;
 
     private boolean hasGarbage;
+    private boolean warnedSinceRecord;
+
+    /**
+     * Whether the ordinals count up by one, as they do without damage, and so give the position.
+     */
+    private boolean consecutiveRecords = true;
+
+    private boolean consecutiveIdentifiers = true;
+
+    /** The lowest ordinal that starts a record's batch, and the highest that precedes one. */
+    private long firstBatchOrdinal = Long.MAX_VALUE;
+
+    private long durableOrdinal;
 
     private final FileWindow window;
     private final StorageId storageId;
@@ -87,8 +100,12 @@ public final class WalSegmentScan {
         scan.findIdentifiers(near);
         scan.findRecords();
         scan.warnOfUnreadableBlocks();
-        scan.records.sort(Comparator.comparingLong(ScannedRecord::ordinal));
-        scan.identifiers.sort(Comparator.comparingLong(WalRecordIdentifier::ordinal));
+        if (!scan.consecutiveRecords) {
+            scan.records.sort(Comparator.comparingLong(ScannedRecord::ordinal));
+        }
+        if (!scan.consecutiveIdentifiers) {
+            scan.identifiers.sort(Comparator.comparingLong(WalRecordIdentifier::ordinal));
+        }
         return scan;
     }
 
@@ -121,67 +138,83 @@ public final class WalSegmentScan {
         return window.nextUnreadable(MetadataBlock.BYTES) < 0;
     }
 
-    /** The position of the first non-zero byte from {@code from} on, or {@code to}. */
+    /** The position of a heap buffer's first non-zero byte from {@code from} on, or {@code to}. */
     public static int firstNonZero(ByteBuffer bytes, int from, int to) {
-        int at = from;
-        // A start reads the unused megabytes of a segment. The JVM compares blocks with vector
+        byte[] array = bytes.array();
+        int base = bytes.arrayOffset();
+        // A start reads the unused megabytes of a segment. The JVM compares arrays with vector
         // instructions even before it has optimized this method.
-        while (to - at >= FileLayout.BLOCK
-                && bytes.slice(at, FileLayout.BLOCK).mismatch(ZERO_BLOCK) < 0) {
-            at += FileLayout.BLOCK;
+        for (int at = from; at < to; at += ZEROS.length) {
+            int length = Math.min(ZEROS.length, to - at);
+            int found = Arrays.mismatch(array, base + at, base + at + length, ZEROS, 0, length);
+            if (found >= 0) {
+                return at + found;
+            }
         }
-        while (at + 8 <= to && bytes.getLong(at) == 0) {
-            at += 8;
-        }
-        while (at < to && bytes.get(at) == 0) {
-            at++;
-        }
-        return at;
+        return to;
     }
 
     private void findIdentifiers(long near) {
         int end = Math.min(segment.recordsStart(), window.limit);
         int slot = FileLayout.BLOCK;
-        for (; slot + WalRecordIdentifier.BYTES <= end; slot += WalRecordIdentifier.BYTES) {
-            int at = window.seek(slot, WalRecordIdentifier.BYTES);
-            int nonZero = firstNonZero(window.bytes(), at, at + WalRecordIdentifier.BYTES) - at;
-            if (nonZero == WalRecordIdentifier.BYTES) {
-                continue;
-            }
-            WalRecordIdentifier found =
-                    WalRecordIdentifier.read(
-                            window.bytes(), at, slot, storageId, segment.number, near);
-            if (found == null) {
-                hasCorruptIdentifier = true;
-                warn(slot + nonZero, "an identifier is corrupt");
-            } else {
-                identifiers.add(found);
-            }
+        while (slot + WalRecordIdentifier.BYTES <= end) {
+            slot = scanSlot(slot, end, near);
         }
+    }
+
+    /**
+     * Reads one identifier or skips empty slots, and returns the next slot. A cold JVM compiles a
+     * method much sooner than the body of a loop.
+     */
+    private int scanSlot(int slot, int end, long near) {
+        int at = window.seek(slot, WalRecordIdentifier.BYTES);
+        ByteBuffer bytes = window.bytes();
+        int zeros = firstNonZero(bytes, at, Math.min(bytes.limit(), at + end - slot)) - at;
+        if (zeros >= WalRecordIdentifier.BYTES) {
+            return slot + (zeros & -WalRecordIdentifier.BYTES);
+        }
+        WalRecordIdentifier found =
+                WalRecordIdentifier.read(bytes, at, slot, storageId, segment.number, near);
+        if (found == null) {
+            hasCorruptIdentifier = true;
+            warn(slot + zeros, "an identifier is corrupt");
+        } else {
+            consecutiveIdentifiers &=
+                    identifiers.isEmpty() || found.ordinal() == identifiers.getLast().ordinal() + 1;
+            identifiers.add(found);
+        }
+        return slot + WalRecordIdentifier.BYTES;
     }
 
     private void findRecords() {
         int offset = segment.recordsStart();
-        boolean warned = false;
         while (offset + 8 <= window.limit) {
-            int at = window.seek(offset, Math.min(WalRecordHeader.BYTES, window.limit - offset));
-            WalRecordHeader header =
-                    WalRecordHeader.read(window.bytes(), at, offset, storageId, segment.number);
-            if (header != null) {
-                records.add(scanRecord(header));
-                offset = Math.min(header.end(), window.limit);
-                warned = false;
-                continue;
-            }
-            // Skip zeros quickly: they fill most of a file, and no header starts with them.
-            int zeros = firstNonZero(window.bytes(), at, window.bytes().limit()) - at;
-            if (zeros < 8 && !warned) {
-                warned = true;
-                hasGarbage = true;
-                warn(offset + zeros, "non-zero bytes that are not a record");
-            }
-            offset += Math.max(8, zeros & -8);
+            offset = scanOffset(offset);
         }
+    }
+
+    /** Reads one record or skips what is none, and returns the next offset. */
+    private int scanOffset(int offset) {
+        int at = window.seek(offset, Math.min(WalRecordHeader.BYTES, window.limit - offset));
+        WalRecordHeader header =
+                WalRecordHeader.read(window.bytes(), at, offset, storageId, segment.number);
+        if (header != null) {
+            consecutiveRecords &=
+                    records.isEmpty() || header.ordinal() == records.getLast().ordinal() + 1;
+            firstBatchOrdinal = Math.min(firstBatchOrdinal, header.durableOrdinal() + 1);
+            durableOrdinal = Math.max(durableOrdinal, header.durableOrdinal());
+            records.add(scanRecord(header));
+            warnedSinceRecord = false;
+            return Math.min(header.end(), window.limit);
+        }
+        // Skip zeros quickly: they fill most of a file, and no header starts with them.
+        int zeros = firstNonZero(window.bytes(), at, window.bytes().limit()) - at;
+        if (zeros < 8 && !warnedSinceRecord) {
+            warnedSinceRecord = true;
+            hasGarbage = true;
+            warn(offset + zeros, "non-zero bytes that are not a record");
+        }
+        return offset + Math.max(8, zeros & -8);
     }
 
     private ScannedRecord scanRecord(WalRecordHeader header) {
@@ -235,10 +268,7 @@ public final class WalSegmentScan {
     /** The lowest ordinal that the file may hold, or {@link Long#MAX_VALUE} if none is known. */
     long firstOrdinal() {
         long first = identifiers.isEmpty() ? Long.MAX_VALUE : identifiers.getFirst().ordinal();
-        for (ScannedRecord record : records) {
-            first = Math.min(first, record.header().durableOrdinal() + 1);
-        }
-        return first;
+        return Math.min(first, firstBatchOrdinal);
     }
 
     /** The highest ordinal in any record or identifier, or 0. */
@@ -249,21 +279,23 @@ public final class WalSegmentScan {
 
     /** The highest ordinal that these records prove to have been fsynced. */
     long durableOrdinal() {
-        return records.stream()
-                .mapToLong(record -> record.header().durableOrdinal())
-                .max()
-                .orElse(0);
+        return durableOrdinal;
     }
 
     @Nullable ScannedRecord find(long ordinal) {
-        return search(records, ScannedRecord::ordinal, ordinal);
+        return search(records, consecutiveRecords, ScannedRecord::ordinal, ordinal);
     }
 
     public @Nullable WalRecordIdentifier identifier(long ordinal) {
-        return search(identifiers, WalRecordIdentifier::ordinal, ordinal);
+        return search(identifiers, consecutiveIdentifiers, WalRecordIdentifier::ordinal, ordinal);
     }
 
-    private static <T> @Nullable T search(List<T> sorted, ToLongFunction<T> key, long ordinal) {
+    private static <T> @Nullable T search(
+            List<T> sorted, boolean consecutive, ToLongFunction<T> key, long ordinal) {
+        if (consecutive && !sorted.isEmpty()) {
+            long position = ordinal - key.applyAsLong(sorted.getFirst());
+            return position >= 0 && position < sorted.size() ? sorted.get((int) position) : null;
+        }
         int low = 0;
         int high = sorted.size() - 1;
         while (low <= high) {
