@@ -42,8 +42,13 @@ final class GoSyntax {
                 return Optional.of(new BigInteger(prefixed.group(1) + prefixed.group(3), radix));
             }
         }
-        if (!DECIMAL.matcher(digits).matches()) {
+        Matcher decimal = DECIMAL.matcher(digits);
+        if (!decimal.matches()) {
             return Optional.empty();
+        }
+        if (!digits.contains(".") && decimal.group(3) == null) {
+            // Initializing BigDecimal would slow down every start.
+            return Optional.of(new BigInteger(digits));
         }
         BigDecimal number = new BigDecimal(digits).stripTrailingZeros();
         return number.scale() <= 0 ? Optional.of(number.toBigInteger()) : Optional.empty();

@@ -47,9 +47,20 @@ final class ResourceExhaustedEvent {
     /** can_generate_resource_exhaustion_heap_events and ..._threads_events, of 128 bits. */
     private static final long CAPABILITIES = 1L << 39 | 1L << 40;
 
-    /** The pointers arrive as longs, because a MemorySegment would have to be allocated. */
+    /**
+     * The event's parameters up to its flags. The pointers arrive as longs, because a MemorySegment
+     * would have to be allocated.
+     */
     private static final FunctionDescriptor CALLBACK =
-            FunctionDescriptor.ofVoid(JAVA_LONG, JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG);
+            FunctionDescriptor.ofVoid(JAVA_LONG, JAVA_LONG, JAVA_INT);
+
+    /**
+     * Serves for all functions here, because linking each further type would slow down every start.
+     * A 64-bit platform passes four ints or pointers in the same registers, and a function ignores
+     * those that it does not declare.
+     */
+    private static final FunctionDescriptor FUNCTION =
+            FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
 
     private static final Linker LINKER = Linker.nativeLinker();
 
@@ -69,7 +80,7 @@ final class ResourceExhaustedEvent {
         }
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment callback = callback(listener);
-            LINKER.downcallHandle(callback, CALLBACK).invokeExact(0L, 0L, 0, 0L, 0L);
+            int _ = call(callback, 0, 0, 0);
             enable(environment(arena), callback, arena);
         } catch (Throwable unavailable) { // method handles declare Throwable
             throw new UnsupportedOperationException(unavailable.getMessage(), unavailable);
@@ -96,64 +107,55 @@ final class ResourceExhaustedEvent {
                         "lib",
                         "server",
                         System.mapLibraryName("jvm"));
-        MethodHandle createdVms =
-                LINKER.downcallHandle(
-                        SymbolLookup.libraryLookup(library, Arena.global())
-                                .findOrThrow("JNI_GetCreatedJavaVMs"),
-                        FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, ADDRESS));
+        MemorySegment createdVms =
+                SymbolLookup.libraryLookup(library, Arena.global())
+                        .findOrThrow("JNI_GetCreatedJavaVMs");
         MemorySegment out = arena.allocate(ADDRESS);
         check(
                 "JNI_GetCreatedJavaVMs",
-                (int) createdVms.invokeExact(out, 1, arena.allocate(JAVA_INT)));
+                call(createdVms, out.address(), 1, arena.allocate(JAVA_INT).address()));
         MemorySegment vm = out.get(ADDRESS, 0);
         if (vm.address() == 0) {
             throw new UnsupportedOperationException(library + " is not the running JVM");
         }
-        MethodHandle getEnv =
-                function(vm, GET_ENV, FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, JAVA_INT));
-        check("GetEnv", (int) getEnv.invokeExact(vm, out, JVMTI_VERSION_1_1));
+        check("GetEnv", callMethod(vm, GET_ENV, out.address(), JVMTI_VERSION_1_1));
         return out.get(ADDRESS, 0);
     }
 
     private static void enable(MemorySegment jvmti, MemorySegment callback, Arena arena)
             throws Throwable {
-        MethodHandle addCapabilities =
-                function(
-                        jvmti, ADD_CAPABILITIES, FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
         MemorySegment capabilities = arena.allocateFrom(JAVA_LONG, CAPABILITIES, 0L);
-        check("AddCapabilities", (int) addCapabilities.invokeExact(jvmti, capabilities));
+        check("AddCapabilities", callMethod(jvmti, ADD_CAPABILITIES, capabilities.address(), 0));
 
-        MethodHandle setCallbacks =
-                function(
-                        jvmti,
-                        SET_EVENT_CALLBACKS,
-                        FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS, JAVA_INT));
         MemorySegment callbacks = arena.allocate(ADDRESS, RESOURCE_EXHAUSTED - FIRST_EVENT + 1);
         callbacks.setAtIndex(ADDRESS, RESOURCE_EXHAUSTED - FIRST_EVENT, callback);
         check(
                 "SetEventCallbacks",
-                (int) setCallbacks.invokeExact(jvmti, callbacks, (int) callbacks.byteSize()));
+                callMethod(jvmti, SET_EVENT_CALLBACKS, callbacks.address(), callbacks.byteSize()));
 
-        MethodHandle setMode =
-                function(
-                        jvmti,
-                        SET_EVENT_NOTIFICATION_MODE,
-                        FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS),
-                        Linker.Option.firstVariadicArg(4));
-        MemorySegment allThreads = MemorySegment.NULL;
         check(
                 "SetEventNotificationMode",
-                (int) setMode.invokeExact(jvmti, JVMTI_ENABLE, RESOURCE_EXHAUSTED, allThreads));
+                callMethod(jvmti, SET_EVENT_NOTIFICATION_MODE, JVMTI_ENABLE, RESOURCE_EXHAUSTED));
     }
 
     /** A JavaVM and a jvmtiEnv both begin with a pointer to their function table. */
-    private static MethodHandle function(
-            MemorySegment owner, int position, FunctionDescriptor type, Linker.Option... options) {
+    private static int callMethod(MemorySegment owner, int position, long first, long second)
+            throws Throwable {
         MemorySegment table = owner.reinterpret(ADDRESS.byteSize()).get(ADDRESS, 0);
         MemorySegment address =
                 table.reinterpret((position + 1) * ADDRESS.byteSize())
                         .getAtIndex(ADDRESS, position);
-        return LINKER.downcallHandle(address, type, options);
+        return call(address, owner.address(), first, second);
+    }
+
+    /**
+     * Only the variadic SetEventNotificationMode has a fourth parameter, where null is all threads.
+     */
+    private static int call(MemorySegment function, long receiver, long first, long second)
+            throws Throwable {
+        return (int)
+                LINKER.downcallHandle(FUNCTION, Linker.Option.firstVariadicArg(4))
+                        .invokeExact(function, receiver, first, second, 0L);
     }
 
     private static void check(String function, int error) {

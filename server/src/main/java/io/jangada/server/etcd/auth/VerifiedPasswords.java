@@ -2,6 +2,8 @@ package io.jangada.server.etcd.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.HashSet;
@@ -24,17 +26,26 @@ final class VerifiedPasswords {
 
     private final BiPredicate<String, String> fullCheck;
     private final LongSupplier nanoTime;
-    private final Mac mac;
+
     private final Set<ByteBuffer> fingerprints = new HashSet<>();
     private long clearedNanos;
+
+    /**
+     * Created at the first login, because loading the security providers would slow every start.
+     */
+    private @Nullable Mac mac;
 
     VerifiedPasswords(BiPredicate<String, String> fullCheck, LongSupplier nanoTime) {
         this.fullCheck = fullCheck;
         this.nanoTime = nanoTime;
         this.clearedNanos = nanoTime.getAsLong();
+    }
+
+    private static Mac newMac() {
         try {
-            mac = Mac.getInstance("HmacSHA256");
-            mac.init(KeyGenerator.getInstance("HmacSHA256").generateKey());
+            Mac keyed = Mac.getInstance("HmacSHA256");
+            keyed.init(KeyGenerator.getInstance("HmacSHA256").generateKey());
+            return keyed;
         } catch (GeneralSecurityException missing) {
             throw new IllegalStateException("this Java runtime lacks HmacSHA256", missing);
         }
@@ -43,6 +54,9 @@ final class VerifiedPasswords {
     boolean matches(String password, String hash) {
         ByteBuffer fingerprint;
         synchronized (this) {
+            if (mac == null) {
+                mac = newMac();
+            }
             long now = nanoTime.getAsLong();
             if (now - clearedNanos >= LIFETIME_NANOS || fingerprints.size() >= ENTRIES_MAX) {
                 fingerprints.clear();
