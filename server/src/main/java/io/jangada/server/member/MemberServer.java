@@ -6,11 +6,14 @@ import io.jangada.kv.Result;
 import io.jangada.node.Config;
 import io.jangada.node.Node;
 import io.jangada.node.NodeMetrics;
+import io.jangada.node.Reason;
+import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.Stop;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
+import io.jangada.raft.Status;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
@@ -41,6 +44,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -53,6 +57,11 @@ public final class MemberServer implements AutoCloseable {
 
     /** The member's own commands are not requests, so a low request limit must not reject them. */
     private static final int NODE_COMMAND_BYTES_MIN = 4 << 20;
+
+    /** Replaying fewer entries at the next start is cheaper than writing a checkpoint. */
+    static final int CHECKPOINT_ENTRIES_MIN = 5_000;
+
+    private static final Duration CHECKPOINT_TIMEOUT = Duration.ofSeconds(2);
 
     private final Host<?> host;
     private final StoreDirectory store;
@@ -235,6 +244,7 @@ public final class MemberServer implements AutoCloseable {
         transferLeadership();
         try (host) {
             services.close();
+            writeCheckpoint();
             store.prepareClose();
         } finally {
             store.close();
@@ -251,6 +261,24 @@ public final class MemberServer implements AutoCloseable {
             case FAILED -> LOG.log(Level.INFO, "no member could take over leadership" + election);
             case TIMED_OUT, INTERRUPTED ->
                     LOG.log(Level.INFO, "the leadership transfer timed out" + election);
+        }
+    }
+
+    /** Spares the next start the replay of the log since the last checkpoint, if that is quick. */
+    private void writeCheckpoint() {
+        Status status = node.status();
+        if (status.lastApplied() - status.snapshotIndex() >= CHECKPOINT_ENTRIES_MIN
+                && store.database().isDurable()
+                && !node.isDiskFull()
+                && replica.readiness().admitsCalls()) {
+            // The node's own timeout needs a driver that is not stuck.
+            SaveSnapshotOutcome _ =
+                    node.saveSnapshot(CHECKPOINT_TIMEOUT)
+                            .completeOnTimeout(
+                                    new SaveSnapshotOutcome.Refused(Reason.TIMED_OUT),
+                                    CHECKPOINT_TIMEOUT.toNanos(),
+                                    TimeUnit.NANOSECONDS)
+                            .join();
         }
     }
 }

@@ -2,6 +2,7 @@ package io.jangada.server.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 
 import io.grpc.Metadata;
@@ -12,6 +13,7 @@ import io.jangada.api.etcdserverpb.ClusterGrpc;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
+import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.health.HealthCheckRequest;
@@ -21,6 +23,7 @@ import io.jangada.api.v3electionpb.ElectionGrpc;
 import io.jangada.api.v3lockpb.LockGrpc;
 import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
@@ -39,6 +42,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -183,6 +187,27 @@ final class RestartedMemberTest {
             out.write('}');
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                     .contains("etcdserver: user name is empty");
+        }
+    }
+
+    @Test
+    void writesACheckpointWhenItStopsAfterManyEntries(@TempDir Path folder) throws Exception {
+        long applied;
+        try (TestMember member = TestMember.launch(folder, ports.subList(0, 1), 0)) {
+            member.awaitReady();
+            member.awaitLatestClusterVersion();
+            Await.until(() -> member.replica().status().snapshotIndex() > 0);
+            KVGrpc.KVFutureStub kv = KVGrpc.newFutureStub(member.channel());
+            PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+            for (int sent = 0; sent < MemberServer.CHECKPOINT_ENTRIES_MIN + 500; sent += 100) {
+                for (Future<?> response : Stream.generate(() -> kv.put(put)).limit(100).toList()) {
+                    response.get();
+                }
+            }
+            applied = member.replica().status().lastApplied();
+        }
+        try (TestMember member = TestMember.launch(folder, ports.subList(0, 1), 0)) {
+            assertThat(member.replica().status().snapshotIndex()).isGreaterThanOrEqualTo(applied);
         }
     }
 }
