@@ -97,13 +97,31 @@ final class Http2Exchange extends HttpExchange {
 
     @Override
     public void dismissClient() {
-        http2.dismiss(context, /* failReconnect= */ false);
+        http2.dismiss(context, ConnectionSteering.Action.DELAY);
+    }
+
+    @Override
+    public boolean canRedirect() {
+        return http2.steering.isRejoining() && !connection.outlastedHold;
+    }
+
+    @Override
+    public boolean tryRedirect() {
+        if (!http2.steering.isRejoining()) {
+            return false;
+        }
+        http2.dismiss(context, ConnectionSteering.Action.HOLD);
+        if (connection.outlastedHold) {
+            return false;
+        }
+        refuse();
+        return true;
     }
 
     @Override
     void sendRefusal() {
-        http2.dismiss(
-                context, /* failReconnect= */ true); // First, so that the retry goes elsewhere.
+        // First, so that the retry goes elsewhere.
+        http2.dismiss(context, ConnectionSteering.Action.FAIL);
         reset(Http2Error.REFUSED_STREAM);
     }
 
