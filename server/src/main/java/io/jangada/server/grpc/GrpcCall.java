@@ -205,14 +205,7 @@ final class GrpcCall extends ServiceCall {
         boolean behind = text != null && text.startsWith(EtcdError.BEHIND.text());
         ClientKind client = behind ? context.clientKind() : ClientKind.OTHER;
         if (client == ClientKind.OTHER) {
-            boolean repeatable =
-                    behind
-                            && singleResponse
-                            && !writer.hasStarted()
-                            && ClientKind.isGrpcJava(exchange);
-            if (!repeatable || !exchange.tryRedirect()) {
-                writer.close(status, trailers);
-            }
+            writer.close(status, trailers);
         } else if (client == ClientKind.JETCD && !writer.hasStarted()) {
             exchange.refuse();
         } else {

@@ -45,9 +45,6 @@ final class ClientConnection {
     /** Set before the first request. Other threads also read it. */
     volatile @Nullable SslHandler tls;
 
-    /** Whether the client was redirected and has waited in vain, so its calls may be retries. */
-    boolean outlastedHold;
-
     private final Runnable flush = this::flush;
     private boolean flushScheduled;
     private long writes;

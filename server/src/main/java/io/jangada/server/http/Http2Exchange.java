@@ -97,31 +97,13 @@ final class Http2Exchange extends HttpExchange {
 
     @Override
     public void dismissClient() {
-        http2.dismiss(context, ConnectionSteering.Action.DELAY);
-    }
-
-    @Override
-    public boolean canRedirect() {
-        return http2.steering.isRejoining() && !connection.outlastedHold;
-    }
-
-    @Override
-    public boolean tryRedirect() {
-        if (!http2.steering.isRejoining()) {
-            return false;
-        }
-        http2.dismiss(context, ConnectionSteering.Action.HOLD);
-        if (connection.outlastedHold) {
-            return false;
-        }
-        refuse();
-        return true;
+        http2.dismiss(context, /* failReconnect= */ false);
     }
 
     @Override
     void sendRefusal() {
-        // First, so that the retry goes elsewhere.
-        http2.dismiss(context, ConnectionSteering.Action.FAIL);
+        http2.dismiss(
+                context, /* failReconnect= */ true); // First, so that the retry goes elsewhere.
         reset(Http2Error.REFUSED_STREAM);
     }
 

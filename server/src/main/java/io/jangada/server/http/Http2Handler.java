@@ -41,7 +41,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     private final FrameBatcher batcher;
     private final ClientConnection client;
     private final Http2Connection.PropertyKey exchangeKey;
-    final ConnectionSteering steering;
+    private final ConnectionSteering steering;
     private final Http2FrameScanner frames = new Http2FrameScanner(this::countFrame);
     private final FloodGuard floodGuard;
 
@@ -207,10 +207,10 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     }
 
     /** See {@link HttpExchange#dismissClient}. */
-    void dismiss(ChannelHandlerContext context, ConnectionSteering.Action onReconnect) {
+    void dismiss(ChannelHandlerContext context, boolean failReconnect) {
         if (!connection().goAwaySent()) {
-            if (onReconnect != ConnectionSteering.Action.DELAY) {
-                steering.expectReconnect(client.address, onReconnect, System.nanoTime());
+            if (failReconnect) {
+                steering.failNextConnection(client.address, System.nanoTime());
             }
             gracefulShutdownTimeoutMillis(-1); // A backup or a watch on this connection goes on.
             drain(context, DISMISS_MILLIS);

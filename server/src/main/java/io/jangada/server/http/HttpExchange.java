@@ -115,20 +115,6 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     /** Tells an HTTP/2 client to send further requests on another connection. Open ones go on. */
     public void dismissClient() {}
 
-    /** Returns whether {@link #tryRedirect} would succeed now. */
-    public boolean canRedirect() {
-        return false;
-    }
-
-    /**
-     * While the server rejoins its cluster, dismisses an HTTP/2 client and holds its next
-     * connection back. Returns true if it has also {@linkplain #refuse refused} this request. gRPC
-     * repeats a refused request only once, so one that may be a retry still needs a response.
-     */
-    public boolean tryRedirect() {
-        return false;
-    }
-
     public final EventLoop eventLoop() {
         return connection.channel.eventLoop();
     }

@@ -44,7 +44,6 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     private final @Nullable SslHandlerFactory tls;
     private @Nullable Future<?> timer;
     private boolean delayed;
-    private boolean held;
 
     ProtocolDetector(
             ClientConnection connection,
@@ -103,13 +102,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             startHttp2(context, 0);
         } else if (!delayed) {
             delayed = true;
-            switch (settings.steering().takeAction(connection.address, System.nanoTime())) {
-                case DELAY -> startHttp2(context, ConnectionSteering.DELAY_MILLIS);
-                case HOLD -> {
-                    held = true;
-                    startHttp2(context, ConnectionSteering.HOLD_MILLIS);
-                }
-                case FAIL -> connection.closeNow();
+            if (settings.steering().takeFailure(connection.address, System.nanoTime())) {
+                connection.closeNow();
+            } else {
+                startHttp2(context, ConnectionSteering.DELAY_MILLIS);
             }
         }
     }
@@ -123,7 +119,6 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             Runnable again = () -> startHttp2(context, delayMillis - DELAY_POLL_MILLIS);
             connection.runAfter(DELAY_POLL_MILLIS, again);
         } else if (connection.meter.tryGrow(ConnectionMeter.HTTP2_BYTES)) {
-            connection.outlastedHold = held && delayMillis <= 0;
             replaceWith(context, Http2Handler.newHandlers(connection, settings));
             boolean _ = connection.meter.decodeWaitingInput();
         }

@@ -2,8 +2,6 @@ package io.jangada.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.http.ConnectionSteering.Action;
-
 import org.junit.jupiter.api.Test;
 
 import java.net.InetAddress;
@@ -13,28 +11,24 @@ import java.util.stream.IntStream;
 final class ConnectionSteeringTest {
     private static final InetAddress CLIENT = InetAddress.ofLiteral("127.0.0.1");
 
-    private final ConnectionSteering steering = new ConnectionSteering(() -> true, () -> false);
+    private final ConnectionSteering steering = new ConnectionSteering(() -> true);
 
     @Test
     void failsOnePromptReconnectOfThatClient() {
-        steering.expectReconnect(CLIENT, Action.FAIL, 0);
-        assertThat(steering.takeAction(InetAddress.ofLiteral("127.0.0.2"), 1))
-                .isEqualTo(Action.DELAY);
-        assertThat(steering.takeAction(CLIENT, 1)).isEqualTo(Action.FAIL);
-        assertThat(steering.takeAction(CLIENT, 1)).isEqualTo(Action.DELAY);
+        steering.failNextConnection(CLIENT, 0);
+        assertThat(steering.takeFailure(InetAddress.ofLiteral("127.0.0.2"), 1)).isFalse();
+        assertThat(steering.takeFailure(CLIENT, 1)).isTrue();
+        assertThat(steering.takeFailure(CLIENT, 1)).isFalse();
 
-        steering.expectReconnect(CLIENT, Action.FAIL, 0);
-        assertThat(steering.takeAction(CLIENT, TimeUnit.SECONDS.toNanos(2)))
-                .isEqualTo(Action.DELAY);
+        steering.failNextConnection(CLIENT, 0);
+        assertThat(steering.takeFailure(CLIENT, TimeUnit.SECONDS.toNanos(2))).isFalse();
     }
 
     @Test
     void boundsTheExpectedReconnects() {
         int tooMany = ConnectionSteering.RECONNECTS_MAX + 1;
-        IntStream.range(0, tooMany).forEach(_ -> steering.expectReconnect(CLIENT, Action.FAIL, 0));
-        assertThat(
-                        IntStream.range(0, tooMany)
-                                .filter(_ -> steering.takeAction(CLIENT, 1) == Action.FAIL))
+        IntStream.range(0, tooMany).forEach(_ -> steering.failNextConnection(CLIENT, 0));
+        assertThat(IntStream.range(0, tooMany).filter(_ -> steering.takeFailure(CLIENT, 1)))
                 .hasSize(ConnectionSteering.RECONNECTS_MAX);
     }
 }

@@ -123,11 +123,6 @@ public abstract class CallContext implements Executor {
     /** Makes a gRPC client reconnect, so that it prefers its other endpoints. Thread-safe. */
     public void dismissClient() {}
 
-    /** Returns whether gRPC would repeat this call if the member rejected it as behind now. */
-    public boolean canRedirect() {
-        return false;
-    }
-
     /** Returns whether the whole response was sent or the client has gone. Thread-safe. */
     public abstract boolean hasEnded();
 

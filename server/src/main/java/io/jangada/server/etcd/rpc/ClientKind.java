@@ -26,12 +26,8 @@ public enum ClientKind {
             return GO;
         }
         // Neither jetcd nor Jangada's client up to 0.5.0 names itself. Only ours sets deadlines.
-        return isGrpcJava(exchange) && exchange.header("grpc-timeout") == null ? JETCD : OTHER;
-    }
-
-    /** Whether the sender is an unnamed user of grpc-java, which repeats a refused stream once. */
-    public static boolean isGrpcJava(HttpExchange exchange) {
-        String agent = exchange.header("user-agent");
-        return agent != null && agent.startsWith("grpc-java");
+        return agent.startsWith("grpc-java") && exchange.header("grpc-timeout") == null
+                ? JETCD
+                : OTHER;
     }
 }

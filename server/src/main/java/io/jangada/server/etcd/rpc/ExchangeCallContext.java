@@ -67,14 +67,6 @@ public final class ExchangeCallContext extends CallContext {
     }
 
     @Override
-    public boolean canRedirect() {
-        return !json
-                && clientKind() == ClientKind.OTHER
-                && ClientKind.isGrpcJava(exchange)
-                && exchange.canRedirect();
-    }
-
-    @Override
     public boolean hasEnded() {
         return exchange.hasEnded();
     }

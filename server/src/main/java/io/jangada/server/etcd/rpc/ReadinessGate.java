@@ -143,12 +143,6 @@ public final class ReadinessGate implements ServerInterceptor {
                     System.Logger.Level.WARNING,
                     "refusing a backup or hash without a quorum: " + withAdvice(local));
         }
-        if (cause == Cause.CATCHING_UP
-                && !isLongLived(call.getMethodDescriptor())
-                && context.canRedirect()) {
-            // The call moves to another endpoint, or else waits in its client.
-            return Decision.REJECT;
-        }
         long limitNanos =
                 context.clientKind() == ClientKind.GO ? GO_HOLD_NANOS : readiness.graceNanos();
         return aboutToServe && heldNanos < limitNanos ? Decision.HOLD : Decision.REJECT;

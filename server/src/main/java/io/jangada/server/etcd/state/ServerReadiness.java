@@ -27,7 +27,6 @@ public final class ServerReadiness {
     private final BooleanSupplier connectedToQuorum;
     private final long graceNanos;
     private final Clock clock;
-    private final RejoinTracker rejoin = new RejoinTracker();
     private volatile Observation last;
 
     public ServerReadiness(
@@ -94,8 +93,7 @@ public final class ServerReadiness {
     /** Like {@link #current}, and notes since when it holds. One thread calls it regularly. */
     public Readiness observe() {
         Readiness state = current();
-        Status status = node.status();
-        boolean hasLeader = status.leader() != null;
+        boolean hasLeader = node.status().leader() != null;
         Observation before = last;
         long now = clock.now();
         last =
@@ -104,14 +102,7 @@ public final class ServerReadiness {
                         state.cause() == before.cause() ? before.causeNanos() : now,
                         hasLeader,
                         hasLeader == before.hasLeader() ? before.leaderNanos() : now);
-        boolean follows = hasLeader && !status.self().equals(status.leader());
-        rejoin.observe(state.cause(), follows && !node.hasCaughtUp(), now);
         return state;
-    }
-
-    /** Whether the member was catching up with a running cluster at the last {@link #observe}. */
-    public boolean isRejoining() {
-        return rejoin.isRejoining();
     }
 
     /** How long a state that usually passes by itself is expected to last at most. */
