@@ -272,13 +272,20 @@ public final class MemberServer implements AutoCloseable {
                 && !node.isDiskFull()
                 && replica.readiness().admitsCalls()) {
             // The node's own timeout needs a driver that is not stuck.
-            SaveSnapshotOutcome _ =
+            SaveSnapshotOutcome outcome =
                     node.saveSnapshot(CHECKPOINT_TIMEOUT)
                             .completeOnTimeout(
                                     new SaveSnapshotOutcome.Refused(Reason.TIMED_OUT),
                                     CHECKPOINT_TIMEOUT.toNanos(),
                                     TimeUnit.NANOSECONDS)
                             .join();
+            if (outcome instanceof SaveSnapshotOutcome.Refused(Reason why)) {
+                LOG.log(
+                        Level.INFO,
+                        "stopping without a new checkpoint ("
+                                + why
+                                + "); the next start replays the log");
+            }
         }
     }
 }

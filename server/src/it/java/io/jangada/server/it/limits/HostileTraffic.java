@@ -19,6 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 
 /** A kind of abusive client behaviour against a test cluster. Each runs on one thread. */
 enum HostileTraffic {
@@ -95,7 +96,7 @@ enum HostileTraffic {
     SLOW_HANDSHAKES(1000, 0) {
         @Override
         byte[] firstBytes(int number) {
-            return Arrays.copyOf(hello(), 20);
+            return Arrays.copyOf(hello(number), 20);
         }
 
         @Override
@@ -108,11 +109,14 @@ enum HostileTraffic {
     HANDSHAKES(0, 20) {
         @Override
         byte[] firstBytes(int number) {
-            return hello();
+            return hello(number);
         }
     };
 
     private static final byte[] HELLO = clientHello();
+
+    /** With mutual TLS, only this one reaches BoringSSL. */
+    private static final byte[] GRPC_HELLO = clientHello("h2");
 
     private static final int OPEN_MAX = 50;
 
@@ -137,14 +141,17 @@ enum HostileTraffic {
         return new byte[0];
     }
 
-    private static byte[] hello() {
-        return HELLO;
+    private static byte[] hello(int number) {
+        return number % 2 == 0 ? HELLO : GRPC_HELLO;
     }
 
-    private static byte[] clientHello() {
+    private static byte[] clientHello(String... protocols) {
         try {
             SSLEngine client = SSLContext.getDefault().createSSLEngine();
             client.setUseClientMode(true);
+            SSLParameters parameters = client.getSSLParameters();
+            parameters.setApplicationProtocols(protocols);
+            client.setSSLParameters(parameters);
             ByteBuffer out = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
             int bytes = client.wrap(ByteBuffer.allocate(0), out).bytesProduced();
             return Arrays.copyOf(out.array(), bytes);
