@@ -2,6 +2,7 @@ package io.jangada.sim.world;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.client.retry.Failure;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.Outcome;
@@ -88,6 +89,7 @@ final class ForwardWindowWorldTest {
         private int burstApplied;
         private long smallApplied;
         private int inFlight;
+        private int unreachable;
         private boolean stopped;
 
         @Override
@@ -141,17 +143,24 @@ final class ForwardWindowWorldTest {
             }
         }
 
-        /** The healing phase waits for these writes, which pass through the same window. */
+        /**
+         * The healing phase waits for these writes, which pass through the same window unless that
+         * phase keeps the follower down.
+         */
         private void keepWriting(Cluster<Long> cluster) {
             if (stopped) {
                 return;
             }
             inFlight++;
             cluster.propose(
-                    member(),
+                    (member() + unreachable) % SETUP.members(),
                     Bytes.utf8("small"),
                     answer -> {
                         inFlight--;
+                        if (answer instanceof Answer.Failed<?> failed
+                                && failed.how() == Failure.NOT_SENT) {
+                            unreachable++;
+                        }
                         smallApplied += answer instanceof Answer.Got<?> ? 1 : 0;
                         cluster.after(50 * MS, () -> keepWriting(cluster));
                     });
