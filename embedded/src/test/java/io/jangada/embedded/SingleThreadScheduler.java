@@ -6,12 +6,15 @@ import io.jangada.node.internal.thread.PartRunner;
 import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.internal.thread.WakeSignal;
 
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -54,7 +57,10 @@ final class SingleThreadScheduler implements PartScheduler, HostEnvironment.Time
     }
 
     @Override
-    public PartRunner newRunner(String name, BiConsumer<String, Throwable> onFailure) {
+    public PartRunner newRunner(
+            String name,
+            BiConsumer<String, Throwable> onFailure,
+            @Nullable ScheduledExecutorService loop) {
         return new Runner();
     }
 

@@ -6,6 +6,7 @@ import io.jangada.node.internal.log.MemberNames;
 import io.jangada.node.internal.log.RaftEventLogger;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.queue.RequestWatchdog;
+import io.jangada.node.internal.thread.EventLoopRunner;
 import io.jangada.node.internal.thread.HandOver;
 import io.jangada.node.internal.thread.PartRunner;
 import io.jangada.node.internal.thread.PartScheduler;
@@ -44,6 +45,8 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -142,7 +145,8 @@ public final class Node<R> implements AutoCloseable {
                         versions);
         member.context.log().setWriter(log);
         PartScheduler scheduler = clock instanceof PartScheduler given ? given : clock::now;
-        this.threads = scheduler.newRunner(config.self().toString(), member::fail);
+        this.threads =
+                scheduler.newRunner(config.self().toString(), member::fail, transport.eventLoop());
         disk.forEach((lane, signal) ->
                 threads.start(
                         lane.name().toLowerCase(Locale.ROOT),
@@ -178,7 +182,7 @@ public final class Node<R> implements AutoCloseable {
                 append.deferDuring(watchdog.watch(member.driver())),
                 driver,
                 UNTIMED_IDLE_NANOS);
-        this.watchdogThread = scheduler.newRunner(config.self().toString(), member::fail);
+        this.watchdogThread = scheduler.newRunner(config.self().toString(), member::fail, null);
         watchdogThread.start(
                 "watchdog", this::watchdogTurn, new WakeSignal(), RequestWatchdog.PERIOD_NANOS);
     }
@@ -810,7 +814,11 @@ public final class Node<R> implements AutoCloseable {
             return;
         }
         Thread caller = Thread.currentThread();
-        threads.runShutdown(() -> shutDown(caller), timeoutNanos);
+        FutureTask<Boolean> transportClosing = new FutureTask<>(transport::close, true);
+        if (threads instanceof EventLoopRunner runner && runner.isInTurn()) {
+            transportClosing.run(); // On another thread, the transport would wait for this loop.
+        }
+        threads.runShutdown(() -> shutDown(caller, transportClosing), timeoutNanos);
         if (!closed.isDone()) {
             closeTimedOut = true;
             TimeoutException stuck = threads.describeStuck();
@@ -836,11 +844,14 @@ public final class Node<R> implements AutoCloseable {
         return closed.copy();
     }
 
-    private void shutDown(Thread caller) {
+    private void shutDown(Thread caller, FutureTask<Boolean> transportClosing) {
         try {
             watchdog.onClosing();
             try {
-                transport.close();
+                transportClosing.run();
+                if (transportClosing.state() == Future.State.FAILED) {
+                    throw transportClosing.exceptionNow();
+                }
             } finally {
                 stopThreads(caller);
                 flushMachine();

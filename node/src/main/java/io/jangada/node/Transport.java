@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * Carries {@link Frame}s between members. Delivery is best effort: a transport may drop, delay,
@@ -94,6 +95,18 @@ public interface Transport extends AutoCloseable {
      * none. The member calls it once, before {@link #start}, and enforces the guard's decisions.
      */
     default @Nullable BootGuard bootGuard() {
+        return null;
+    }
+
+    /**
+     * Returns the single-threaded event loop that reads and writes this transport's sockets, for
+     * the member to use as its Raft thread, which saves two thread switches for each message. The
+     * loop must run until {@link #close}, which may be called on it. Its other tasks must not
+     * block. The member calls this once, before {@link #start}.
+     *
+     * @return null to let the member start a Raft thread of its own
+     */
+    default @Nullable ScheduledExecutorService eventLoop() {
         return null;
     }
 

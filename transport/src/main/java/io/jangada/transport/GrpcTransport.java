@@ -18,6 +18,7 @@ import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.PeerDirectory;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
 import io.jangada.transport.internal.socket.GrpcVersions;
+import io.jangada.transport.internal.socket.PeerSocketsAdapter;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 import io.jangada.transport.internal.socket.TransportHost;
 import io.jangada.transport.internal.socket.TransportSockets;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -127,6 +129,14 @@ public final class GrpcTransport implements Transport {
     @Override
     public @Nullable BootGuard bootGuard() {
         return bootGuard;
+    }
+
+    /**
+     * Returns null with an application's own {@link PeerSockets}, whose loops may do other work.
+     */
+    @Override
+    public @Nullable ScheduledExecutorService eventLoop() {
+        return sockets instanceof PeerSocketsAdapter ? null : loops.raft();
     }
 
     /**
@@ -360,10 +370,26 @@ public final class GrpcTransport implements Transport {
         }
         groups.values().forEach(ConnectionGroup::close);
         // The handshake loop closes the channels, for which their own loops must still run.
-        boolean terminated =
+        boolean closedInTime =
                 groups.isEmpty()
                         || loops.awaitHandshakeLoop(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        terminated &= closeServerAndAwaitChannels();
+        if (server != null) {
+            server.shutdownNow();
+        }
+        if (sockets.isInEventLoop(loops.raft())) {
+            // The ports are free. The connections end only after the caller has returned to its
+            // loop.
+            Thread.ofPlatform()
+                    .name(PeerSockets.THREAD_NAME + "-close")
+                    .daemon()
+                    .start(() -> finishClosing(closedInTime));
+        } else {
+            finishClosing(closedInTime);
+        }
+    }
+
+    private void finishClosing(boolean closedInTime) {
+        boolean terminated = awaitServerAndChannels() && closedInTime;
         terminated &= sockets.shutdown(Duration.ofSeconds(CLOSE_TIMEOUT_SECONDS));
         if (!terminated) {
             warnings.warn(
@@ -371,13 +397,12 @@ public final class GrpcTransport implements Transport {
         }
     }
 
-    private boolean closeServerAndAwaitChannels() {
+    private boolean awaitServerAndChannels() {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_TIMEOUT_SECONDS);
         try {
             boolean ended =
                     server == null
-                            || server.shutdownNow()
-                                    .awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                            || server.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             for (ConnectionGroup group : groups.values()) {
                 ended &= group.awaitClosed(deadlineNanos);
             }

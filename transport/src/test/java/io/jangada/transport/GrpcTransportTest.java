@@ -254,6 +254,7 @@ class GrpcTransportTest {
                 GrpcTransport custom =
                         new GrpcTransport(receiver.settings, receiver, null, () -> onlyPublicApi);
                 TestTransport peer = new TestTransport(TestTransport.settings(2, other, 1, own))) {
+            assertThat(custom.eventLoop()).isNull();
             custom.start(receiver);
             peer.start().awaitConnected();
             Await.until(() -> custom.traffic().getFirst().activeOut() == 2);

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -99,6 +100,11 @@ public final class HeartbeatMonitor implements Transport {
     @Override
     public @Nullable BootGuard bootGuard() {
         return transport.bootGuard();
+    }
+
+    @Override
+    public @Nullable ScheduledExecutorService eventLoop() {
+        return transport.eventLoop();
     }
 
     @Override

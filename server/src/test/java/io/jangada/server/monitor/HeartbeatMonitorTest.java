@@ -7,6 +7,8 @@ import io.jangada.raft.ServerId;
 
 import org.junit.jupiter.api.Test;
 
+import java.lang.reflect.Method;
+
 /** Metric {@code etcd_server_heartbeat_send_failures_total}: heartbeats that a leader sent late. */
 final class HeartbeatMonitorTest {
     private static final ServerId A = new ServerId(1);
@@ -30,5 +32,11 @@ final class HeartbeatMonitorTest {
         transport.recordHeartbeat(A, 1, 0);
         transport.recordHeartbeat(A, 3, 10_000);
         assertThat(transport.lateHeartbeats()).isZero();
+    }
+
+    /** A default method that is not forwarded would silently disable a feature of the transport. */
+    @Test
+    void overridesEveryMethodOfTheTransport() {
+        assertThat(HeartbeatMonitor.class.getMethods()).noneMatch(Method::isDefault);
     }
 }

@@ -9,7 +9,6 @@ import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.thread.HandOver;
-import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Members;
@@ -61,8 +60,6 @@ public final class Host<E extends Exception> implements Closeable {
     private @Nullable Node<?> node;
 
     /** The environment's, on the transport's Raft thread if that has one. */
-    private PartScheduler scheduler;
-
     private long electionTimeoutNanos;
 
     /**
@@ -75,7 +72,6 @@ public final class Host<E extends Exception> implements Closeable {
             @Nullable PeerTls tls) {
         this.directory = directory;
         this.environment = environment;
-        this.scheduler = environment.clock();
         this.token = token;
         this.tls = tls;
     }
@@ -165,11 +161,9 @@ public final class Host<E extends Exception> implements Closeable {
                         initialCluster,
                         tls,
                         limits);
-        TransportSockets opened = sockets.get();
-        scheduler = scheduler.withEventLoop(opened.raftLoop());
         TransportHost host =
                 new TransportHost(
-                        opened, environment.clock(), environment.timer()::scheduleOn, token);
+                        sockets.get(), environment.clock(), environment.timer()::scheduleOn, token);
         transport = host.newTransport(settings, Objects.requireNonNull(incarnations), bootGuard);
         // Seeds report only committed configurations, so the entry that added a listed member is.
         if (record().addresses().urls().containsKey(self)) {
@@ -196,7 +190,15 @@ public final class Host<E extends Exception> implements Closeable {
         electionTimeoutNanos = config.core().electionTimeoutMin();
         try {
             Node<R> started =
-                    Node.start(config, storage(), machine, peers, scheduler, stop, names, versions);
+                    Node.start(
+                            config,
+                            storage(),
+                            machine,
+                            peers,
+                            environment.clock(),
+                            stop,
+                            names,
+                            versions);
             node = started;
             storage = null;
             return started;

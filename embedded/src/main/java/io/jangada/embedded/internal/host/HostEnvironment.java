@@ -71,7 +71,7 @@ public record HostEnvironment(
         timer.setRemoveOnCancelPolicy(true);
         timer.setKeepAliveTime(1, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);
-        return new HostEnvironment(new SystemScheduler(null), new SystemTimer(timer), sockets);
+        return new HostEnvironment(System::nanoTime, new SystemTimer(timer), sockets);
     }
 
     /** Runs {@code task} on the timer after the delay, unless {@code request} completes first. */

@@ -3,6 +3,8 @@ package io.jangada.node.internal.thread;
 import io.jangada.node.Clock;
 import io.jangada.node.Node;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
 
@@ -11,7 +13,7 @@ import java.util.function.BiConsumer;
  * an idle part is due again after a time on this clock. Any number of members may share a
  * scheduler.
  *
- * <p>{@link Node#start} uses a clock of this type to run its parts, and {@link PartThreads} with
+ * <p>{@link Node#start} uses a clock of this type to run its parts, and the default runners with
  * any other, which keeps this port out of the public API.
  */
 public interface PartScheduler extends Clock {
@@ -19,16 +21,14 @@ public interface PartScheduler extends Clock {
      * Returns a runner for parts that stop together.
      *
      * @param onFailure receives the cause when a part throws. That part gets no more turns
+     * @param loop the event loop for the non-blocking parts, or null to give those a thread too
      */
-    default PartRunner newRunner(String memberId, BiConsumer<String, Throwable> onFailure) {
-        return new PartThreads(memberId, onFailure);
-    }
-
-    /**
-     * Returns a scheduler that runs non-blocking parts on {@code loop}, or this one if it keeps
-     * another time than the loop.
-     */
-    default PartScheduler withEventLoop(ScheduledExecutorService loop) {
-        return this;
+    default PartRunner newRunner(
+            String memberId,
+            BiConsumer<String, Throwable> onFailure,
+            @Nullable ScheduledExecutorService loop) {
+        return loop == null
+                ? new PartThreads(memberId, onFailure)
+                : new EventLoopRunner(memberId, onFailure, loop);
     }
 }

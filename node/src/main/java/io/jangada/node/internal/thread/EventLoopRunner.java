@@ -1,9 +1,6 @@
-package io.jangada.embedded.internal.host;
+package io.jangada.node.internal.thread;
 
 import io.jangada.node.Part;
-import io.jangada.node.internal.thread.PartRunner;
-import io.jangada.node.internal.thread.PartThreads;
-import io.jangada.node.internal.thread.WakeSignal;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -13,7 +10,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** Runs a member's non-blocking parts on an event loop, and each other part on its own thread. */
-final class EventLoopRunner implements PartRunner {
+public final class EventLoopRunner implements PartRunner {
     private record Started(String name, EventLoopPart part) {}
 
     private final String memberId;
@@ -22,7 +19,7 @@ final class EventLoopRunner implements PartRunner {
     private final PartThreads threads;
     private final List<Started> onLoop = new CopyOnWriteArrayList<>();
 
-    EventLoopRunner(
+    public EventLoopRunner(
             String memberId,
             BiConsumer<String, Throwable> onFailure,
             ScheduledExecutorService loop) {
@@ -42,6 +39,12 @@ final class EventLoopRunner implements PartRunner {
         EventLoopPart started = new EventLoopPart(loop, part, signal, idleNanosMax);
         onLoop.add(new Started(PartThreads.threadName(partName, memberId), started));
         started.wake();
+    }
+
+    /** Whether the caller is in the turn of a part on the loop, and so holds the loop up. */
+    public boolean isInTurn() {
+        return onLoop.stream()
+                .anyMatch(each -> Thread.currentThread().equals(each.part.turningThread()));
     }
 
     @Override

@@ -1,8 +1,10 @@
-package io.jangada.embedded.internal.host;
+package io.jangada.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Part;
+import io.jangada.node.internal.thread.EventLoopPart;
+import io.jangada.node.internal.thread.EventLoopRunner;
 import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.testing.Await;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
@@ -21,6 +23,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+/** Runs parts on a real Netty loop, which the module {@code node} lacks. */
 final class EventLoopRunnerTest {
     private static final long DAY_NANOS = TimeUnit.DAYS.toNanos(1);
 
@@ -93,8 +96,8 @@ final class EventLoopRunnerTest {
                             return turns.incrementAndGet() == 1 ? usual / 2 : usual;
                         }
                     };
-            var onLoop = new EventLoopPart(timers, part, signal, DAY_NANOS);
-            onLoop.wake();
+            new EventLoopRunner("test", (_, _) -> {}, timers)
+                    .startNonBlocking("raft", part, signal, DAY_NANOS);
             Await.until(() -> timers.getCompletedTaskCount() == 1);
             Runnable first = timers.getQueue().element();
 

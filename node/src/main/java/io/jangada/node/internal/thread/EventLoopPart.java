@@ -1,7 +1,6 @@
-package io.jangada.embedded.internal.host;
+package io.jangada.node.internal.thread;
 
 import io.jangada.node.Part;
-import io.jangada.node.internal.thread.WakeSignal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +17,9 @@ import java.util.function.Consumer;
  * but always before a newly scheduled task. A part that stays busy therefore continues through the
  * timer, so that a stream of requests cannot keep the loop from reading a heartbeat.
  */
-final class EventLoopPart {
+public final class EventLoopPart {
     /** The most tasks in a row that the signal may queue. Each has at most two turns. */
-    static final int WAKES_PER_POLL_MAX = 8;
+    public static final int WAKES_PER_POLL_MAX = 8;
 
     /** The timer is not moved for less than this, which is also the slack of Linux's timers. */
     private static final long TIMER_SLACK_NANOS = 50_000;
