@@ -9,6 +9,7 @@ import io.jangada.server.console.ClusterStateReader;
 import io.jangada.server.console.ConsoleApi;
 import io.jangada.server.console.ConsoleRoutes;
 import io.jangada.server.etcd.Services;
+import io.jangada.server.etcd.state.ServerReadiness;
 import io.jangada.server.gateway.JsonGateway;
 import io.jangada.server.grpc.GrpcHandler;
 import io.jangada.server.http.ConnectionSteering;
@@ -78,8 +79,9 @@ public final class ClientFrontend implements AutoCloseable {
                         config.receiveBytesMax(),
                         admission,
                         httpUrls.isEmpty() ? http : new Router(Map.of()));
+        ServerReadiness readiness = services.executor().replica().readiness();
         ConnectionSteering steering =
-                new ConnectionSteering(services.executor().replica().readiness()::turnsClientsAway);
+                new ConnectionSteering(readiness::turnsClientsAway, readiness::isStarting);
         ClientFrontend frontend = new ClientFrontend(config, services.executor().memory());
         try {
             frontend.serve("listen-client-urls", config.listenClientUrls(), grpc, steering);

@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class ConnectionSteering {
     /** For a server that always serves. */
-    public static final ConnectionSteering NONE = new ConnectionSteering(() -> false);
+    public static final ConnectionSteering NONE = new ConnectionSteering(() -> false, () -> false);
 
     /** Well below the timeouts of a Kubernetes probe (1 s) and of etcdctl's dial (2 s). */
     static final long DELAY_MILLIS = 250;
@@ -25,17 +25,25 @@ public final class ConnectionSteering {
     private record Reconnect(InetAddress from, long deadlineNanos) {}
 
     private final BooleanSupplier active;
+    private final BooleanSupplier starting;
     private final ArrayDeque<Reconnect> expected = new ArrayDeque<>();
 
     /**
      * @param active whether clients should use another server now
+     * @param starting whether new connections wait without a limit of their own, because the server
+     *     will soon serve; it must become false for good within seconds
      */
-    public ConnectionSteering(BooleanSupplier active) {
+    public ConnectionSteering(BooleanSupplier active, BooleanSupplier starting) {
         this.active = active;
+        this.starting = starting;
+    }
+
+    boolean isStarting() {
+        return starting.getAsBoolean();
     }
 
     boolean isActive() {
-        return active.getAsBoolean();
+        return isStarting() || active.getAsBoolean();
     }
 
     /**

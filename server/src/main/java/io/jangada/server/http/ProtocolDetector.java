@@ -36,7 +36,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     /** A client that sends this much is not waiting for the SETTINGS. */
     private static final int DELAYED_BYTES_MAX = 16 << 10;
 
-    private static final long DELAY_POLL_MILLIS = 10;
+    private static final long DELAY_POLL_MILLIS = 25;
 
     private final ClientConnection connection;
     private final HttpServer.Settings settings;
@@ -64,6 +64,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     @Override
     protected void handlerRemoved0(ChannelHandlerContext context) {
+        cancelTimeout();
+    }
+
+    private void cancelTimeout() {
         if (timer != null) {
             timer.cancel(false);
         }
@@ -99,26 +103,34 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     private void onHttp2Preface(ChannelHandlerContext context, int receivedBytes) {
         if (!settings.steering().isActive() || receivedBytes > DELAYED_BYTES_MAX) {
-            startHttp2(context, 0);
+            startHttp2(context);
         } else if (!delayed) {
             delayed = true;
+            cancelTimeout();
             if (settings.steering().takeFailure(connection.address, System.nanoTime())) {
                 connection.closeNow();
             } else {
-                startHttp2(context, ConnectionSteering.DELAY_MILLIS);
+                delayHttp2(context, ConnectionSteering.DELAY_MILLIS);
             }
         }
     }
 
-    /** The delay ends early if the server becomes able to serve. */
-    private void startHttp2(ChannelHandlerContext context, long delayMillis) {
+    /** The delay lasts for the rest of a start, and ends early if the server can serve. */
+    private void delayHttp2(ChannelHandlerContext context, long delayMillis) {
         if (context.isRemoved() || !context.channel().isActive()) {
             return;
         }
-        if (delayMillis > 0 && settings.steering().isActive()) {
-            Runnable again = () -> startHttp2(context, delayMillis - DELAY_POLL_MILLIS);
+        ConnectionSteering steering = settings.steering();
+        if (delayMillis > 0 ? steering.isActive() : steering.isStarting()) {
+            Runnable again = () -> delayHttp2(context, delayMillis - DELAY_POLL_MILLIS);
             connection.runAfter(DELAY_POLL_MILLIS, again);
-        } else if (connection.meter.tryGrow(ConnectionMeter.HTTP2_BYTES)) {
+        } else {
+            startHttp2(context);
+        }
+    }
+
+    private void startHttp2(ChannelHandlerContext context) {
+        if (context.channel().isActive() && connection.meter.tryGrow(ConnectionMeter.HTTP2_BYTES)) {
             replaceWith(context, Http2Handler.newHandlers(connection, settings));
             boolean _ = connection.meter.decodeWaitingInput();
         }

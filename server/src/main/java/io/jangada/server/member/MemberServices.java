@@ -112,7 +112,7 @@ final class MemberServices implements AutoCloseable {
         transport.setRequestHandler(peerReports.answerBefore(leaseRenewals::handlePeerRequest));
         services = services(config, host, timeout);
         DurationHistogram walWriteLatency = measureWalWrites(replica.node());
-        AdmissionController admission = new AdmissionController(replica.node()::isBusy);
+        AdmissionController admission = new AdmissionController(replica.readiness()::isOverloaded);
         PeerMetrics peers = new PeerMetrics(replica.self(), transport, heartbeats);
         MemberMetrics metrics = metrics(config, admission, walWriteLatency, peers);
         try {

@@ -55,7 +55,7 @@ final class ReadinessMonitor implements Part {
     @Override
     public boolean turn() {
         Readiness state = readiness.observe();
-        ready = state.isReady();
+        ready = state.isReady() && !readiness.isStarting();
         afterPoll.run();
         log(state);
         return false;

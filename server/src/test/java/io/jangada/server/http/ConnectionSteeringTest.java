@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 final class ConnectionSteeringTest {
     private static final InetAddress CLIENT = InetAddress.ofLiteral("127.0.0.1");
 
-    private final ConnectionSteering steering = new ConnectionSteering(() -> true);
+    private final ConnectionSteering steering = new ConnectionSteering(() -> true, () -> false);
 
     @Test
     void failsOnePromptReconnectOfThatClient() {

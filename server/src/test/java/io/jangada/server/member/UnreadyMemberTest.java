@@ -15,6 +15,8 @@ import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.client.Client;
+import io.jangada.node.Node;
+import io.jangada.raft.Bytes;
 import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
@@ -27,6 +29,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** What clients get from a member that cannot serve, or that has no quorum. */
 @Tag("long")
@@ -65,6 +68,38 @@ final class UnreadyMemberTest {
                     .isEqualTo("there is no connection available");
             assertThat(unavailable(member, GO, WATCH, "hasleader", "true")).isEqualTo(BEHIND);
             assertThat(unavailable(member, "jangada", PUT, "hasleader", "true")).isEqualTo(BEHIND);
+        }
+    }
+
+    /** Clients do not repeat a call that was one of too many. */
+    @Test
+    void sendsWritersAwayAlthoughItsQueueIsFull() throws Exception {
+        try (TestMember member = TestMember.startWithoutQuorum(folder, "--election-timeout=5000")) {
+            Node<?> node = member.replica().node();
+            while (!node.isBusy()) {
+                var _ = node.propose(Bytes.owned(new byte[1]));
+            }
+            ManagedChannel channel =
+                    NettyChannelBuilder.forAddress(member.address())
+                            .usePlaintext()
+                            .userAgent(GO)
+                            .build();
+            try {
+                List<CompletableFuture<Status>> puts =
+                        Stream.generate(() ->
+                                        RawCalls.grpc(
+                                                channel,
+                                                PUT,
+                                                new Metadata(),
+                                                Empty.getDefaultInstance()))
+                                .limit(100)
+                                .toList();
+                assertThat(puts)
+                        .extracting(put -> put.join().getCode())
+                        .containsOnly(Status.Code.UNAVAILABLE);
+            } finally {
+                channel.shutdownNow();
+            }
         }
     }
 

@@ -40,6 +40,9 @@ public final class ReadinessGate implements ServerInterceptor {
     private static final int HELD_CALLS_MAX = 4096;
     private static final long POLL_MILLIS = 10;
 
+    /** For all held calls together, which must leave the member the CPU to become ready. */
+    private static final int POLLS_PER_MILLI_MAX = 8;
+
     /** The Go client repeats the call by itself, and another member may serve it sooner. */
     private static final long GO_HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -107,7 +110,9 @@ public final class ReadinessGate implements ServerInterceptor {
                         held.reject(rejection(call, context));
                     }
                 };
-        Future<?> _ = context.schedule(poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        int heldCalls = HELD_CALLS_MAX - holdPermits.availablePermits();
+        long delayMillis = Math.max(POLL_MILLIS, heldCalls / POLLS_PER_MILLI_MAX);
+        Future<?> _ = context.schedule(poll, delayMillis, TimeUnit.MILLISECONDS);
     }
 
     private Decision decide(ServerCall<?, ?> call, long heldNanos) {

@@ -79,7 +79,7 @@ public final class RequestExecutor {
         this.memory = memory;
         this.state = state;
         this.replica = replica;
-        this.proposals = new ProposalQueue(replica.node()::isBusy, System::nanoTime);
+        this.proposals = new ProposalQueue(replica.readiness()::isOverloaded, System::nanoTime);
         this.readBatcher = new ReadIndexBatcher(replica::readDirect, PENDING_READS_MAX);
         this.limits = limits;
         this.guard = guard;

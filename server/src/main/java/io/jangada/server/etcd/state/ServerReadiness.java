@@ -27,6 +27,7 @@ public final class ServerReadiness {
     private final BooleanSupplier connectedToQuorum;
     private final long graceNanos;
     private final Clock clock;
+    private final StartupProgress startup = new StartupProgress();
     private volatile Observation last;
 
     public ServerReadiness(
@@ -93,7 +94,8 @@ public final class ServerReadiness {
     /** Like {@link #current}, and notes since when it holds. One thread calls it regularly. */
     public Readiness observe() {
         Readiness state = current();
-        boolean hasLeader = node.status().leader() != null;
+        Status status = node.status();
+        boolean hasLeader = status.leader() != null;
         Observation before = last;
         long now = clock.now();
         last =
@@ -102,7 +104,26 @@ public final class ServerReadiness {
                         state.cause() == before.cause() ? before.causeNanos() : now,
                         hasLeader,
                         hasLeader == before.hasLeader() ? before.leaderNanos() : now);
+        startup.observe(
+                state.isReady() && !node.isBusy(),
+                status.commitIndex() + status.lastApplied() + (hasLeader ? 1 : 0),
+                now);
         return state;
+    }
+
+    /**
+     * Whether the member has not served yet and makes progress, as of the last {@link #observe}.
+     */
+    public boolean isStarting() {
+        return startup.isUnderWay();
+    }
+
+    /**
+     * Whether writes are rejected as too many. A member that lags has a long queue too, but its
+     * clients need the error that sends them to another member.
+     */
+    public boolean isOverloaded() {
+        return node.isBusy() && !turnsClientsAway();
     }
 
     /** How long a state that usually passes by itself is expected to last at most. */
