@@ -368,6 +368,14 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
+     * Lets the cache drop the durable entries up to {@code index} before it is full, because they
+     * are unlikely to be read again. Raft thread only.
+     */
+    public void releaseCached(long index) {
+        entryCache.release(index, lanes().appender.persistedWrite());
+    }
+
+    /**
      * Reads durable entries from disk asynchronously, from {@code first} to at most {@code last}
      * (inclusive). Reads at most {@code bytesMax} payload bytes, but at least one entry. Use {@link
      * #cached} for entries that are not yet durable.

@@ -13,7 +13,7 @@ import io.jangada.raft.Check;
  * @param payloadBytesMax the largest payload of an entry; less than 16 MiB
  * @param queueBytesMax queued bytes above which {@link Journal#full} is true; positive
  * @param batchBytesMax the largest write, unless a single entry is larger; at least 4096
- * @param recentBytesMax payload bytes of written entries that are cached in memory
+ * @param recentBytesMax the most payload bytes of written entries that are cached in memory
  * @param fetchesMax the number of fetches that may be queued; positive
  * @param chunkBytes size of a snapshot chunk; at most 16 MiB
  */

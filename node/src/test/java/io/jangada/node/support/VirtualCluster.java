@@ -464,8 +464,7 @@ public final class VirtualCluster {
      * Small segments and a small cache, so that a short test rolls segments over and reads from
      * disk.
      */
-    private static final Limits LIMITS =
-            new Limits(256 << 10, 16 << 10, 1 << 17, 1 << 20, 1 << 16, 4 << 10, 64);
+    public Limits limits = new Limits(256 << 10, 16 << 10, 1 << 17, 1 << 20, 1 << 16, 4 << 10, 64);
 
     private long readClock(ServerId id) {
         long shown = now;
@@ -491,11 +490,11 @@ public final class VirtualCluster {
         Opening opening;
         if (forcing) {
             NewCluster next = new NewCluster(8, _ -> Members.of(id));
-            opening = Recovery.forceNewCluster(disk, identity, next, LIMITS, machine::open);
+            opening = Recovery.forceNewCluster(disk, identity, next, limits, machine::open);
         } else if (durable) {
-            opening = Recovery.open(disk, identity, alone, LIMITS, machine::open);
+            opening = Recovery.open(disk, identity, alone, limits, machine::open);
         } else {
-            opening = Recovery.open(disk, identity, alone, LIMITS);
+            opening = Recovery.open(disk, identity, alone, limits);
         }
         return switch (opening) {
             case Opening.Refused(String reason) -> throw new AssertionError(reason);

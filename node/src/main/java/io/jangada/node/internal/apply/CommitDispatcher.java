@@ -135,6 +135,11 @@ public final class CommitDispatcher<R> {
         }
     }
 
+    /** Releases the cached entries that the applier was given, up to {@code replicatedIndex}. */
+    public void releaseCached(long replicatedIndex) {
+        journal.releaseCached(Math.min(dispatchedIndex, replicatedIndex));
+    }
+
     public boolean holdsEntriesBack() {
         return dispatchedIndex < commitIndex;
     }

@@ -304,6 +304,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         step(new ProtocolInput.LearnersReviewed());
         proposals.expireSessions(now);
         snapshots.tick(now);
+        commits.releaseCached(published.followers().view().matchIndexMin());
         if (reads.lag().update(now, raft.status(), raft.durableTerm())
                 || repairs.state().stage().isPaused()) {
             reads.failAll(Reason.BEHIND);

@@ -18,6 +18,15 @@ public final class FollowerTracker {
     public record View(
             long term, long lastLogIndex, long commitIndex, Members members, List<Follower> peers) {
         static final View NONE = new View(0, 0, 0, Members.NONE, List.of());
+
+        /** The last index that all followers have, or {@link Long#MAX_VALUE} if there are none. */
+        public long matchIndexMin() {
+            long index = Long.MAX_VALUE;
+            for (Follower peer : peers) {
+                index = Math.min(index, peer.log().matchIndex());
+            }
+            return index;
+        }
     }
 
     /** {@code appliedIndex} is -1 if the follower has reported none. */

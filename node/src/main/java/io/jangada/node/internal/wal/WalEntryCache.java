@@ -11,13 +11,16 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Caches the newest payloads in memory: all that are not yet durable, and older ones up to a byte
- * limit. Owned by the Raft thread.
+ * limit, until they are released. Owned by the Raft thread.
  */
 public final class WalEntryCache {
     /** The objects and slots of one entry, which can be larger than its payload. */
     private static final int ENTRY_OVERHEAD_BYTES = 96;
 
     private static final int ENTRIES_MIN = 1 << 14;
+
+    /** What a release leaves, so that a new leader can serve a follower that is slightly behind. */
+    private static final long TAIL_BYTES = 1 << 20;
 
     private final long bytesMax;
 
@@ -85,6 +88,14 @@ public final class WalEntryCache {
         while ((bytes() > bytesMax || last - first >= entriesMax)
                 && first <= last
                 && writes[slot(first)] <= persistedWrite) {
+            drop(first);
+            first++;
+        }
+    }
+
+    /** Drops the durable entries up to {@code index}, apart from the tail of the log. */
+    public void release(long index, long persistedWrite) {
+        while (first <= index && bytes() > TAIL_BYTES && writes[slot(first)] <= persistedWrite) {
             drop(first);
             first++;
         }
