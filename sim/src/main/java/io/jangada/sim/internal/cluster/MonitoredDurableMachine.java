@@ -72,6 +72,8 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
     public Position open() {
         Position position = machine.open();
         resume(position.index(), check.onOpened(position));
+        // The last process may have died before it asked, for example at the end of an import.
+        check.onDurable(machine.durableIndex());
         return position;
     }
 
