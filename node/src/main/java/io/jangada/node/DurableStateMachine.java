@@ -42,7 +42,9 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
     /**
      * Opens the stored state and returns its position. Called once, before all other methods, on
      * the thread that starts the member and after the member has locked its directory. What it
-     * finds need not be durable yet; only {@link #durableIndex} promises that.
+     * finds need not be durable yet; only {@link #durableIndex} promises that. The exception is an
+     * {@linkplain #canImport imported} state: the last process may have been killed inside its
+     * commit, so this method must make it durable.
      *
      * @return {@link Position#NONE} if nothing is stored, also if the machine has discarded damaged
      *     data. The member then rebuilds the state from its log or from the leader

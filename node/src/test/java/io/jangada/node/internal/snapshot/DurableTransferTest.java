@@ -110,6 +110,23 @@ class DurableTransferTest extends DurableClusterTestBase {
     }
 
     @Test
+    void keepsTheSnapshotFileIfARestartFindsTheRestoredStateUnflushed() {
+        VirtualMember follower = leaveBehind();
+        follower.storage.flushStalled = true;
+        awaitSum(follower, 50);
+        VirtualMember killed = reconnect(world.restart(follower));
+        awaitSum(killed, 50);
+        world.run(3_000 * MS);
+        assertThat(killed.machine.restoredVersion).isZero();
+
+        killed.storage.losePower();
+        assertThat(killed.storage.written.sum()).isZero();
+        world.partitioned.add(killed.id);
+        VirtualMember again = world.restart(killed);
+        world.until(() -> again.counter.sum == 50);
+    }
+
+    @Test
     void resumesAfterARestartAndKeepsTheLogMeanwhile() {
         VirtualMember leader = world.leader();
         VirtualMember follower = leaveBehind();

@@ -191,4 +191,26 @@ class SnapshotImportTest extends DurableClusterTestBase {
         assertThat(empty().fatal.getFirst()).contains("did not make the imported snapshot durable");
         assertThat(empty().member.status().lastLogIndex()).isZero();
     }
+
+    /** This machine breaks the contract of {@code canImport}: it opens an unflushed import. */
+    @Test
+    void keepsItsLogAndDownloadsAgainIfAPowerCutUndoesAnImport() {
+        empty().storage.flushStalled = true;
+        world.until(() -> empty().storage.written.sum() == 50);
+        world.restart(empty());
+        add(1);
+        awaitSum(empty(), 51);
+        world.run(100 * MS);
+        long acknowledged = empty().member.status().durableIndex();
+
+        empty().storage.losePower();
+        empty().storage.flushStalled = false;
+        world.restart(empty());
+
+        assertThat(empty().counter.sum).isZero();
+        assertThat(empty().member.status().lastLogIndex()).isEqualTo(acknowledged);
+        world.run(5 * MS);
+        world.leader().member.receiver().lost(empty().id);
+        awaitSum(empty(), 51);
+    }
 }
