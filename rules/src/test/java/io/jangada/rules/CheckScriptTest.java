@@ -140,13 +140,30 @@ final class CheckScriptTest {
         assumeTrue(Files.exists(mounts) && Files.isWritable(Path.of("/dev/shm")));
         assumeFalse(Files.readString(mounts).matches("(?s).* /dev/shm [^\n]*noexec.*"));
         sandbox.command("mvn", "for word; do [[ $word != -Dit.clusters=* ]] || echo $word; done");
+        sandbox.environment().put("JANGADA_SYSTEM_ROOT", sandbox.tree() + "/target");
+        setMemory(8 << 20, "max");
         sandbox.command("df", "echo; echo tmpfs 0 0 8388607");
         assertThat(sandbox.run("check", "--only", "long").out()).doesNotContain("/dev/shm");
 
         sandbox.command("df", "echo; echo tmpfs 0 0 8388608");
+        setMemory((8 << 20) - 1, "max");
+        assertThat(sandbox.run("check", "--only", "long").out()).doesNotContain("/dev/shm");
+
+        setMemory(8 << 20, Long.toString((8L << 30) - 1));
+        assertThat(sandbox.run("check", "--only", "long").out()).doesNotContain("/dev/shm");
+
+        setMemory(8 << 20, "max");
         String out = sandbox.run("check", "--only", "long").out();
         assertThat(out).containsOnlyOnce("/dev/shm");
         assertThat(Path.of(out.replaceFirst("(?s).*(/dev/shm\\S+).*", "$1"))).doesNotExist();
+    }
+
+    private void setMemory(long availableKib, String cgroupLimit) throws Exception {
+        sandbox.write(
+                "target/proc/meminfo",
+                "MemTotal: 33554432 kB\nMemAvailable: " + availableKib + " kB\n");
+        sandbox.write("target/proc/self/cgroup", "0::/\n");
+        sandbox.write("target/sys/fs/cgroup/memory.max", cgroupLimit + "\n");
     }
 
     @Test
