@@ -2,6 +2,11 @@ package io.jangada.server.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 
@@ -28,6 +33,7 @@ import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 import java.io.OutputStream;
 import java.net.Socket;
@@ -194,20 +200,66 @@ final class RestartedMemberTest {
     void writesACheckpointWhenItStopsAfterManyEntries(@TempDir Path folder) throws Exception {
         long applied;
         try (TestMember member = TestMember.launch(folder, ports.subList(0, 1), 0)) {
-            member.awaitReady();
-            member.awaitLatestClusterVersion();
-            Await.until(() -> member.replica().status().snapshotIndex() > 0);
-            KVGrpc.KVFutureStub kv = KVGrpc.newFutureStub(member.channel());
-            PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
-            for (int sent = 0; sent < MemberServer.CHECKPOINT_ENTRIES_MIN + 500; sent += 100) {
-                for (Future<?> response : Stream.generate(() -> kv.put(put)).limit(100).toList()) {
-                    response.get();
-                }
-            }
+            writeEnoughForACheckpoint(member);
             applied = member.replica().status().lastApplied();
         }
         try (TestMember member = TestMember.launch(folder, ports.subList(0, 1), 0)) {
             assertThat(member.replica().status().snapshotIndex()).isGreaterThanOrEqualTo(applied);
+        }
+    }
+
+    @Test
+    void logsAStopWhoseCheckpointTimesOut(@TempDir Path folder) throws Exception {
+        CompletableFuture<String> logged = new CompletableFuture<>();
+        AppenderBase<ILoggingEvent> appender =
+                new AppenderBase<>() {
+                    @Override
+                    protected void append(ILoggingEvent event) {
+                        if (event.getFormattedMessage().contains("checkpoint")) {
+                            logged.complete(event.getFormattedMessage());
+                        }
+                    }
+                };
+        appender.start();
+        Logger log = (Logger) LoggerFactory.getLogger(MemberServer.class);
+        log.setLevel(Level.INFO);
+        log.addAppender(appender);
+        try (TestMember member = TestMember.launch(folder, ports.subList(0, 1), 0)) {
+            writeEnoughForACheckpoint(member);
+            // The query holds the apply thread, which would capture the checkpoint.
+            CompletableFuture<Boolean> held = new CompletableFuture<>();
+            var _ =
+                    member.replica()
+                            .node()
+                            .query(() -> {
+                                held.complete(true);
+                                return logged.join();
+                            });
+            Await.until(held::isDone);
+
+            member.stop();
+
+            assertThat(logged)
+                    .isCompletedWithValue(
+                            "stopping without a new checkpoint (TIMED_OUT); the next start replays"
+                                    + " the log");
+        } finally {
+            logged.complete("");
+            log.detachAppender(appender);
+            log.setLevel(null);
+        }
+    }
+
+    private static void writeEnoughForACheckpoint(TestMember member) throws Exception {
+        member.awaitReady();
+        member.awaitLatestClusterVersion();
+        Await.until(() -> member.replica().status().snapshotIndex() > 0);
+        KVGrpc.KVFutureStub kv = KVGrpc.newFutureStub(member.channel());
+        PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();
+        for (int sent = 0; sent < MemberServer.CHECKPOINT_ENTRIES_MIN + 500; sent += 100) {
+            for (Future<?> response : Stream.generate(() -> kv.put(put)).limit(100).toList()) {
+                response.get();
+            }
         }
     }
 }
