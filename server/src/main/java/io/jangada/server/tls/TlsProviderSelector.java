@@ -56,6 +56,7 @@ final class TlsProviderSelector {
     private final SequencedSet<String> jdkHosts = new LinkedHashSet<>();
     private List<X509Certificate> certificates = List.of();
     private @Nullable BoringSsl boringSsl;
+    private boolean clientNeedsJdk;
     private String loggedChoice = "";
 
     TlsProviderSelector(TlsRole role, Tls tls) {
@@ -93,6 +94,9 @@ final class TlsProviderSelector {
             logChoice("the JDK, because of -D" + PROPERTY + "=jdk");
             return;
         }
+        if (clientNeedsJdk) {
+            return;
+        }
         List<X509Certificate> current = new ArrayList<>(tls.identity().chain());
         if (tls.mutual()) {
             Collections.addAll(current, tls.trust().getAcceptedIssuers());
@@ -111,7 +115,7 @@ final class TlsProviderSelector {
     }
 
     /**
-     * Leaves BoringSSL until the files change if it would refuse this trusted client. Others have
+     * Leaves BoringSSL until the member stops if it would refuse this trusted client. Others have
      * the same kind of certificate, and a client in a container comes back from another address.
      */
     synchronized void onGrpcClientServedByJdk(SSLSession session) {
@@ -120,11 +124,30 @@ final class TlsProviderSelector {
         }
         try {
             BoringSsl.checkCertificates(
-                    Arrays.stream(session.getPeerCertificates())
-                            .map(X509Certificate.class::cast)
-                            .toList());
+                    withoutUnneededKeys(
+                            Arrays.stream(session.getPeerCertificates())
+                                    .map(X509Certificate.class::cast)
+                                    .toList()));
         } catch (SSLException unsuitable) {
+            clientNeedsJdk = true;
             fallBackToJdk(unsuitable);
+        }
+    }
+
+    /** Drops the certificates with unsupported keys if the client is trusted without them. */
+    private List<X509Certificate> withoutUnneededKeys(List<X509Certificate> bundle) {
+        List<X509Certificate> rest = new ArrayList<>(bundle);
+        if (!rest.subList(1, rest.size()).removeIf(each -> !BoringSsl.hasSupportedKey(each))) {
+            return bundle;
+        }
+        try {
+            tls.trust()
+                    .checkClientTrusted(
+                            rest.toArray(X509Certificate[]::new),
+                            rest.getFirst().getPublicKey().getAlgorithm());
+            return rest;
+        } catch (CertificateException needed) {
+            return bundle;
         }
     }
 

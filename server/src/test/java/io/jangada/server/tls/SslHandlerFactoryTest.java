@@ -265,7 +265,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
 
     @ParameterizedTest
     @EnumSource(names = {"P521", "ED25519", "NO_SIGNATURE_USAGE", "ED25519_ISSUER"})
-    void grpcClientThatNeedsTheJdkMovesThePortUntilAReload(Kind kind) throws Exception {
+    void grpcClientThatNeedsTheJdkMovesThePortAlsoAfterAReload(Kind kind) throws Exception {
         SslHandlerFactory port = SslHandlerFactory.forClientPort(tls("server"));
         issue("caller", kind);
         assertThat(connectClient(port, "127.0.0.1", "h2").isServed()).isEqualTo(!nativeTls);
@@ -282,7 +282,25 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
         assertServed(connectClient(port, "127.0.0.2", "h2"), false);
 
         issue("server", Kind.P256);
+        assertServed(connectClient(port, "127.0.0.3", "h2"), false);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"P521", "ED25519_CA"})
+    void unneededCertificateInAClientsBundleDoesNotMoveThePort(Kind kind) throws Exception {
+        SslHandlerFactory port = SslHandlerFactory.forClientPort(tls("server"));
+        issue("caller", Kind.ED25519);
+        assertThat(connectClient(port, "127.0.0.1", "h2").isServed()).isEqualTo(!nativeTls);
         issue("caller", Kind.P256);
+        issue("unneeded", kind);
+        Files.write(
+                file("caller.crt"),
+                Files.readAllBytes(file("unneeded.crt")),
+                StandardOpenOption.APPEND);
+
+        TlsPair onJdk = assertServed(connectClient(port, "127.0.0.1", "h2"), false);
+
+        assertThat(onJdk.server.tls.engine().getSession().getPeerCertificates()).hasSize(2);
         assertServed(connectClient(port, "127.0.0.2", "h2"), nativeTls);
     }
 
