@@ -32,6 +32,12 @@ public final class HeadCache {
     /** No key or value may take more than this share, so that a large one does not evict many. */
     private static final int ENTRIES_MIN = 16;
 
+    /**
+     * A larger value is cached only when it is read. Most are never read on this member, and the
+     * garbage collector would copy each of them before its eviction.
+     */
+    static final int WRITTEN_VALUE_BYTES_MAX = 16 << 10;
+
     private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(HeadBucket[].class);
     private static final VarHandle HEAD_BYTES =
             VarHandles.field(MethodHandles.lookup(), "headBytes", long.class);
@@ -121,13 +127,17 @@ public final class HeadCache {
             HeadBucket old = bucket(slot);
             HeadBucket changed =
                     head != null && admits(key)
-                            ? with(old, head)
+                            ? with(old, withoutLargeValue(head))
                             : old.without(ApiAccess.get().bytes(key));
             if (replace(slot, old, changed)) {
                 evict();
                 return;
             }
         }
+    }
+
+    private static StoredVersion withoutLargeValue(StoredVersion head) {
+        return head.valueSize() > WRITTEN_VALUE_BYTES_MAX ? head.with(null) : head;
     }
 
     private HeadBucket with(HeadBucket bucket, StoredVersion head) {

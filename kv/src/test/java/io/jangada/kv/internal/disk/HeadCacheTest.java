@@ -124,6 +124,23 @@ final class HeadCacheTest {
     }
 
     @Test
+    void cachesALargeValueOnlyWhenItIsRead() {
+        HeadCache roomy = new HeadCache(1 << 20);
+        StoredVersion small = head(KEY, 1, HeadCache.WRITTEN_VALUE_BYTES_MAX);
+        StoredVersion large = head(KEY, 2, HeadCache.WRITTEN_VALUE_BYTES_MAX + 1);
+        int slot = roomy.slotOf(KEY);
+
+        roomy.update(KEY, small);
+        assertThat(roomy.value(small)).isEqualTo(small.value());
+
+        roomy.update(KEY, large);
+        assertThat(roomy.head(roomy.bucket(slot), KEY)).isEqualTo(large.with(null));
+
+        roomy.fill(slot, roomy.bucket(slot), large);
+        assertThat(roomy.value(large)).isEqualTo(large.value());
+    }
+
+    @Test
     void readerCannotCacheAVersionThatWasReplacedMeanwhile() {
         int slot = cache.slotOf(KEY);
         for (int round = 0; round < 2; round++) { // from an unused slot, then from an emptied one
