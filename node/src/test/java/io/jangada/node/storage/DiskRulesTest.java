@@ -418,6 +418,20 @@ final class DiskRulesTest {
     }
 
     @Test
+    @DisplayName("R21: the first write after a pause checks the lock")
+    void checksLockBeforeWritingAfterAPause(@TempDir Path directory) throws IOException {
+        for (Lane lane : List.of(Lane.APPEND, Lane.VOTE)) {
+            WalHarness harness = WalHarness.create(FileDisk.open(directory), true).drain();
+            Files.delete(directory.resolve("lock"));
+            harness.now += 1_000_000_000;
+
+            assertThat(harness.vote(7, 7).append(1, 1, 1, 100).journal.turn(lane)).isFalse();
+            assertThat(harness.model.failure).startsWith("lock:");
+            harness.journal.close();
+        }
+    }
+
+    @Test
     @DisplayName("R21: a recovery that loses its lock while reading changes nothing")
     void recoveryThatLostLockChangesNothing() {
         MemoryDisk disk = voted();

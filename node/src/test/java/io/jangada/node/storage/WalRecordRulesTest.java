@@ -21,6 +21,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -461,5 +462,21 @@ final class WalRecordRulesTest {
         byte[] aside = disk.bytes("aside-0000000000000001-00004000");
         assertThat(aside).hasSizeGreaterThan(500);
         assertThat(aside).isEqualTo(java.util.Arrays.copyOfRange(was, 16384, 16384 + aside.length));
+    }
+
+    @Test
+    void prepareLaneOfAnIdleLogSleepsUntilTheNextScrub() {
+        long second = 1_000_000_000;
+        WalHarness harness = WalHarness.create(new MemoryDisk(), true).drain();
+        harness.now += second;
+        harness.drain().journal.turn(Lane.PREPARE);
+        harness.now += 5 * second;
+        assertThat(harness.journal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(10 * second);
+
+        harness.journal.setScrubPolicy(new ScrubPolicy(Duration.ofSeconds(9), 1));
+        assertThat(harness.journal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(3 * second);
+
+        harness.append(1, 1, 1, 100).drain().journal.turn(Lane.PREPARE);
+        assertThat(harness.journal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(second / 2);
     }
 }

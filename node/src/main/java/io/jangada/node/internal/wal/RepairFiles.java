@@ -185,6 +185,10 @@ public final class RepairFiles {
         return true;
     }
 
+    boolean hasUnwritten() {
+        return unwritten.get() != null;
+    }
+
     /** Drops the copies from {@code index} on, because other entries take their place. */
     public void truncateFrom(long index) {
         copies.tailMap(index).clear();

@@ -8,6 +8,12 @@ import java.io.IOException;
 public final class WalLanes {
     private static final long POLL_NANOS = 500_000_000L;
 
+    /** The log is idle after this long without a write. */
+    private static final long IDLE_AFTER_NANOS = 5_000_000_000L;
+
+    /** No event reports the free space or a lost lock, so even an idle log checks them. */
+    private static final long IDLE_POLL_NANOS = 10_000_000_000L;
+
     public final WalContext wal;
     public final VoteFile votes;
     public final WalSegmentPreallocator preallocator;
@@ -15,6 +21,10 @@ public final class WalLanes {
     public final WalAppender appender;
     public final WalFetcher fetcher;
     public final WalScrubber scrubber;
+
+    // The last write that the prepare lane has seen. That lane owns both.
+    private long seenOrdinal;
+    private long seenAtNanos;
 
     public WalLanes(WalContext wal) {
         this.wal = wal;
@@ -24,28 +34,52 @@ public final class WalLanes {
         appender = new WalAppender(wal, preallocator, votes, compactor);
         fetcher = new WalFetcher(wal);
         scrubber = new WalScrubber(wal);
+        seenAtNanos = wal.now();
     }
 
     /** Does one bounded step, and returns whether there was work. */
     public boolean turn(Lane lane) {
         return switch (lane) {
-            case APPEND -> appender.doWork();
-            case VOTE -> votes.doWork(appender.durableOrdinal());
-            case PREPARE ->
-                    preallocator.doWork(appender.durableOrdinal()) || compact() || maintain();
+            case APPEND -> checkDiskIfOverdue() && appender.doWork();
+            case VOTE -> checkDiskIfOverdue() && votes.doWork(appender.durableOrdinal());
+            case PREPARE -> prepare();
             case FETCH -> fetcher.doWork();
         };
     }
 
     /** Returns how long the lane may sleep unless it is woken. */
     public long patience(Lane lane, long usualNanos) {
-        boolean polls =
+        long nanos =
                 switch (lane) {
-                    case APPEND -> appender.hasUnfinishedWork();
-                    case PREPARE -> true; // No event reports the free space or a lost lock.
-                    case VOTE, FETCH -> false;
+                    case APPEND -> appender.hasUnfinishedWork() ? POLL_NANOS : usualNanos;
+                    case PREPARE ->
+                            isIdle()
+                                    ? Math.clamp(
+                                            scrubber.nanosUntilPass(), POLL_NANOS, IDLE_POLL_NANOS)
+                                    : POLL_NANOS;
+                    case VOTE, FETCH -> usualNanos;
                 };
-        return polls ? Math.min(usualNanos, POLL_NANOS) : usualNanos;
+        return Math.min(usualNanos, nanos);
+    }
+
+    /** A lane that writes makes the check that a sleeping prepare lane has left out. */
+    private boolean checkDiskIfOverdue() {
+        return preallocator.nanosSinceCheck() <= POLL_NANOS || preallocator.checkDisk();
+    }
+
+    private boolean prepare() {
+        long durable = appender.durableOrdinal();
+        if (durable != seenOrdinal) {
+            seenOrdinal = durable;
+            seenAtNanos = wal.now();
+        }
+        return preallocator.doWork(durable) || compact() || maintain();
+    }
+
+    private boolean isIdle() {
+        return wal.now() - seenAtNanos >= IDLE_AFTER_NANOS
+                && !preallocator.isDiskFull()
+                && !wal.opened().repairs().hasUnwritten();
     }
 
     private boolean compact() {

@@ -18,7 +18,7 @@ public final class WalScrubber {
     private static final int RUNS_MAX = 256;
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /** The lane is woken twice a second, so it may catch up for this long. */
+    /** The lane wakes twice a second during a pass, so it may catch up for this long. */
     private static final long BURST_NANOS = 1_000_000_000L;
 
     private final WalContext wal;
@@ -44,6 +44,16 @@ public final class WalScrubber {
 
     public void setPolicy(ScrubPolicy next) {
         policy = next;
+        wal.listener().due(Lane.PREPARE);
+    }
+
+    /** Not positive during a pass. */
+    long nanosUntilPass() {
+        long intervalNanos = policy.interval().toNanos();
+        if (intervalNanos == 0) {
+            return Long.MAX_VALUE;
+        }
+        return inPass ? 0 : intervalNanos - (wal.now() - passEndedNanos);
     }
 
     public long bytesRead() {

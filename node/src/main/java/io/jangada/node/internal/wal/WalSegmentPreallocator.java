@@ -37,12 +37,14 @@ public final class WalSegmentPreallocator {
     private long backoffNanos;
     private volatile boolean diskFull;
     private volatile long usableBytes = Long.MAX_VALUE;
+    private volatile long checkedAtNanos;
 
     WalSegmentPreallocator(WalContext wal) {
         this.wal = wal;
         this.reserve = wal.opened().reserve();
         WalSegment highest = reserve == null ? wal.opened().segment() : reserve;
         this.nextNumber = highest.number + 1;
+        this.checkedAtNanos = wal.now(); // Recovery has just checked the lock.
     }
 
     /** Takes the ready segment, or returns null. Called by the append lane. */
@@ -56,7 +58,7 @@ public final class WalSegmentPreallocator {
         return diskFull;
     }
 
-    /** The free space of the disk at the start of the last turn. */
+    /** The free space of the disk at the last {@link #checkDisk}. */
     public long usableBytes() {
         return usableBytes;
     }
@@ -68,8 +70,7 @@ public final class WalSegmentPreallocator {
 
     /** Does one step; {@code durable} is the last fsynced record ordinal. */
     public boolean doWork(long durable) {
-        usableBytes = wal.disk().usableBytes();
-        if (wal.hasFailed() || !checkLock() || ready.get() != null || isBackingOff()) {
+        if (!checkDisk() || ready.get() != null || isBackingOff()) {
             return false;
         }
         WalSegment segment = new WalSegment(nextNumber, wal.limits());
@@ -95,7 +96,21 @@ public final class WalSegmentPreallocator {
         return true;
     }
 
-    /** Checks the directory lock at every step: two writers would lose acknowledged entries. */
+    /** Measures the free space, and returns whether the journal may still write. Any lane. */
+    boolean checkDisk() {
+        usableBytes = wal.disk().usableBytes();
+        if (wal.hasFailed() || !checkLock()) {
+            return false;
+        }
+        checkedAtNanos = wal.now();
+        return true;
+    }
+
+    long nanosSinceCheck() {
+        return wal.now() - checkedAtNanos;
+    }
+
+    /** Two writers would lose acknowledged entries. */
     private boolean checkLock() {
         try {
             wal.disk().requireLock();
