@@ -170,13 +170,14 @@ public final class Node<R> implements AutoCloseable {
         // turn's first append alone, costing two fsyncs, acknowledgements and commits for one
         // batch.
         WakeSignal append = Objects.requireNonNull(disk.get(Lane.APPEND));
-        this.watchdog =
-                new RequestWatchdog(
+        WakeSignal watchdogSignal = new WakeSignal();
+this.watchdog = new RequestWatchdog(
                         clock,
                         config.requestTimeout(),
                         member.context.proposals(),
                         member.context.reads(),
-                        member.driver.requestQueues());
+                        member.driver.requestQueues(), watchdogSignal);
+threads.setFailureSignal(watchdog::alert);
         threads.startNonBlocking(
                 "raft",
                 append.deferDuring(watchdog.watch(member.driver())),
@@ -184,15 +185,29 @@ public final class Node<R> implements AutoCloseable {
                 UNTIMED_IDLE_NANOS);
         this.watchdogThread = scheduler.newRunner(config.self().toString(), member::fail, null);
         watchdogThread.start(
-                "watchdog", this::watchdogTurn, new WakeSignal(), RequestWatchdog.PERIOD_NANOS);
-    }
+                "watchdog", beforeEachTurn(this::reportFailures, watchdog), watchdogSignal, UNTIMED_IDLE_NANOS);
+}
 
-    private boolean watchdogTurn() {
-        if (!closing.get()) { // Closing the transport ends its event loops.
-            threads.reportFailures();
-        }
-        return watchdog.turn();
-    }
+private void reportFailures() {
+if (!closing.get()) { // Closing the transport ends its event loops.
+threads.reportFailures();
+}
+}
+
+private static Part beforeEachTurn(Runnable action, Part part) {
+return new Part() {
+@Override
+public boolean turn() {
+action.run();
+return part.turn();
+}
+
+@Override
+public long patience(long usual) {
+return part.patience(usual);
+}
+};
+}
 
     /**
      * Starts a member on an in-memory network with the default settings: a heartbeat every 100 ms
@@ -360,7 +375,7 @@ public final class Node<R> implements AutoCloseable {
      * @param command at most {@link Config#commandBytesMax()} bytes
      */
     public CompletableFuture<Outcome<R>> propose(Bytes command) {
-        return member.propose(command);
+        return watchdog.cover(member.propose(command));
     }
 
     /**
@@ -377,7 +392,7 @@ public final class Node<R> implements AutoCloseable {
      * @throws IllegalArgumentException unless the timeout is from 100 ms to 24 hours
      */
     public CompletableFuture<OpenSessionOutcome> openSession(Duration idleTimeout) {
-        return member.openSession(idleTimeout);
+        return watchdog.cover(member.openSession(idleTimeout));
     }
 
     /**
@@ -390,7 +405,7 @@ public final class Node<R> implements AutoCloseable {
      * @param command the same bytes in every attempt, at most {@link Config#commandBytesMax()}
      */
     public CompletableFuture<SessionOutcome<R>> propose(RequestId id, Bytes command) {
-        return member.propose(id, command);
+        return watchdog.cover(member.propose(id, command));
     }
 
     /**
@@ -402,7 +417,7 @@ public final class Node<R> implements AutoCloseable {
      */
     public CompletableFuture<SessionOutcome<R>> propose(
             RequestId id, Bytes command, Bytes identity) {
-        return member.propose(id, command, identity);
+        return watchdog.cover(member.propose(id, command, identity));
     }
 
     /**
@@ -410,7 +425,7 @@ public final class Node<R> implements AutoCloseable {
      * rejected with {@link SessionError#EXPIRED}. Closing an unknown session succeeds.
      */
     public CompletableFuture<CloseSessionOutcome> closeSession(SessionId id) {
-        return member.closeSession(id);
+        return watchdog.cover(member.closeSession(id));
     }
 
     /** Returns a live view of this member's session table, for monitoring. */
@@ -445,7 +460,7 @@ public final class Node<R> implements AutoCloseable {
      * bounded clock drift.
      */
     public CompletableFuture<ReadOutcome> read(ReadMode mode) {
-        return member.read(mode);
+        return watchdog.cover(member.read(mode));
     }
 
     /**
@@ -455,7 +470,7 @@ public final class Node<R> implements AutoCloseable {
      * on to another thread.
      */
     public CompletableFuture<ReadOutcome> readDirect(ReadMode mode) {
-        return member.readDirect(mode);
+        return watchdog.cover(member.readDirect(mode));
     }
 
     /**
@@ -465,7 +480,7 @@ public final class Node<R> implements AutoCloseable {
      */
     public <T extends @Nullable Object> CompletableFuture<QueryOutcome<T>> read(
             ReadMode mode, Supplier<T> query) {
-        return member.read(mode, query);
+        return watchdog.cover(member.read(mode, query));
     }
 
     /**
@@ -482,12 +497,12 @@ public final class Node<R> implements AutoCloseable {
      */
     public <T extends @Nullable Object> CompletableFuture<QueryOutcome<T>> query(
             Supplier<T> query) {
-        return member.query(query);
+        return watchdog.cover(member.query(query));
     }
 
     /** Like {@link #awaitApplied(long, Duration)}, for at most {@link Config#requestTimeout()}. */
     public CompletableFuture<ReadOutcome> awaitApplied(long index) {
-        return member.awaitApplied(index);
+        return watchdog.cover(member.awaitApplied(index));
     }
 
     /**
@@ -501,12 +516,12 @@ public final class Node<R> implements AutoCloseable {
      * @throws IllegalArgumentException if the index is negative or the timeout is not positive
      */
     public CompletableFuture<ReadOutcome> awaitApplied(long index, Duration timeout) {
-        return member.awaitApplied(index, timeout);
+        return watchdog.cover(member.awaitApplied(index, timeout));
     }
 
     /** Like {@link #saveSnapshot(Duration)}, with a timeout of ten minutes. */
     public CompletableFuture<SaveSnapshotOutcome> saveSnapshot() {
-        return member.saveSnapshot();
+        return watchdog.cover(member.saveSnapshot());
     }
 
     /**
@@ -524,7 +539,7 @@ public final class Node<R> implements AutoCloseable {
      * @throws IllegalArgumentException if the timeout is not positive
      */
     public CompletableFuture<SaveSnapshotOutcome> saveSnapshot(Duration timeout) {
-        return member.saveSnapshot(timeout);
+        return watchdog.cover(member.saveSnapshot(timeout));
     }
 
     /**
@@ -585,7 +600,7 @@ public final class Node<R> implements AutoCloseable {
      * #read} it does not wait for the state machine, which may lack committed commands.
      */
     public CompletableFuture<Boolean> confirmLeadership() {
-        return member.confirmLeadership();
+        return watchdog.cover(member.confirmLeadership());
     }
 
     /**
@@ -599,7 +614,7 @@ public final class Node<R> implements AutoCloseable {
      * minutes.
      */
     public CompletableFuture<ImageOutcome> snapshot() {
-        return member.snapshot();
+        return watchdog.cover(member.snapshot());
     }
 
     /**
@@ -608,7 +623,7 @@ public final class Node<R> implements AutoCloseable {
      * @throws IllegalArgumentException if the timeout is not positive
      */
     public CompletableFuture<ImageOutcome> snapshot(Duration captureTimeout) {
-        return member.snapshot(captureTimeout);
+        return watchdog.cover(member.snapshot(captureTimeout));
     }
 
     /**

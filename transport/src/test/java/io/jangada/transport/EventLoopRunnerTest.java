@@ -128,16 +128,16 @@ final class EventLoopRunnerTest {
 
     @Test
     void reportsOutOfMemoryOnceAndGivesALastTurn() {
+        CompletableFuture<Boolean> signalled = new CompletableFuture<>();
+        runner.setFailureSignal(() -> signalled.complete(true));
         start(() -> {
             if (turns.incrementAndGet() == 1) {
                 throw new OutOfMemoryError();
             }
             return true;
         });
-        Await.until(() -> {
-            runner.reportFailures();
-            return !reports.isEmpty();
-        });
+        Await.until(signalled::isDone);
+        runner.reportFailures();
         runner.reportFailures();
 
         assertThat(reports).containsExactly("jangada-raft-test failed: out of memory");

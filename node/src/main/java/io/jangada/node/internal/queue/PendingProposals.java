@@ -291,6 +291,10 @@ public final class PendingProposals<R> {
         fail(late, why);
     }
 
+    synchronized boolean hasUnanswered() {
+        return count > 0 || !undelivered.isEmpty();
+    }
+
     /** Answers the callers whose deadline has passed, and leaves their proposals pending. */
     void abandon(long now, Reason why) {
         List<PendingProposal<R>> late;

@@ -115,6 +115,10 @@ public final class PendingReads {
         }
     }
 
+    synchronized boolean hasUnanswered() {
+        return count > 0 || !taken.isEmpty();
+    }
+
     /** Fails the reads that the driver has not taken yet. */
     void failNew(Reason why) {
         take(Long.MAX_VALUE).forEach(batch -> complete(batch, new ReadOutcome.Refused(why)));

@@ -14,11 +14,11 @@ import java.util.function.Function;
 /**
  * Ends the waits of callers when the driver cannot: a listener or a callback blocks the Raft
  * thread, or that thread has ended and closing waits for the state machine. It only completes
- * futures, so a proposal may still be applied.
+ * futures, so a proposal may still be applied. It sleeps while the member has no requests.
  */
 public final class RequestWatchdog implements Part {
-    /** The time between two turns. */
-    public static final long PERIOD_NANOS = 1_000_000_000L;
+    /** The time between two turns while the member has requests. */
+    static final long PERIOD_NANOS = 1_000_000_000L;
 
     private final Clock clock;
     private final long requestTimeoutNanos;
@@ -26,6 +26,9 @@ public final class RequestWatchdog implements Part {
     private final PendingReads reads;
     private final List<DeadlineQueue<?>> queues;
     private final Set<Consumer<Reason>> tracked = ConcurrentHashMap.newKeySet();
+    private final Runnable wake;
+    private volatile boolean alerted;
+    private volatile boolean asleep;
     private volatile boolean driverTurned = true;
     private volatile boolean closing;
     private long driverSeenAtNanos;
@@ -35,7 +38,9 @@ public final class RequestWatchdog implements Part {
             long requestTimeoutNanos,
             PendingProposals<?> proposals,
             PendingReads reads,
-            List<DeadlineQueue<?>> queues) {
+            List<DeadlineQueue<?>> queues,
+            Runnable wake) {
+        this.wake = wake;
         this.clock = clock;
         this.requestTimeoutNanos = requestTimeoutNanos;
         this.proposals = proposals;
@@ -68,7 +73,23 @@ public final class RequestWatchdog implements Part {
         Consumer<Reason> fail = why -> request.complete(failure.apply(why));
         tracked.add(fail);
         var unused = request.whenComplete((outcome, thrown) -> tracked.remove(fail));
+        return cover(request);
+    }
+
+    /** Covers a request that is in one of the member's queues, and returns it. Any thread. */
+    public <O> CompletableFuture<O> cover(CompletableFuture<O> request) {
+        alert();
         return request;
+    }
+
+    /** Asks for a turn within one period. It allocates nothing. Any thread. */
+    public void alert() {
+        if (!alerted) {
+            alerted = true;
+            if (asleep) {
+                wake.run();
+            }
+        }
     }
 
     /** Announces that the driver is about to end. Any thread. */
@@ -92,7 +113,26 @@ public final class RequestWatchdog implements Part {
             queues.forEach(queue -> queue.expire(now));
             abandon(now, Reason.TIMED_OUT);
         }
+        // In this order, a concurrent alert is either seen here or finds the watchdog asleep.
+        asleep = true;
+        if (alerted || hasRequests()) {
+            asleep = false;
+            alerted = false;
+        }
         return false;
+    }
+
+    @Override
+    public long patience(long usualNanos) {
+        return asleep ? usualNanos : Math.min(usualNanos, PERIOD_NANOS);
+    }
+
+    /** Reads come first, because the callback of a read may queue a query or a proposal. */
+    private boolean hasRequests() {
+        return reads.hasUnanswered()
+                || proposals.hasUnanswered()
+                || !tracked.isEmpty()
+                || queues.stream().anyMatch(queue -> queue.size() > 0);
     }
 
     private void abandon(long now, Reason why) {

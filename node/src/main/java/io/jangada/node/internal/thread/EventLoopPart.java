@@ -31,6 +31,7 @@ public final class EventLoopPart {
     private final Part part;
     private final WakeSignal signal;
     private final long idleNanosMax;
+    private final Runnable failureSignal;
     private final Runnable wake = this::wake;
     private final Runnable runTurns = this::runTurns;
     private final Runnable onTimer = this::onTimer;
@@ -46,11 +47,17 @@ public final class EventLoopPart {
     private long timerDueNanos;
     private int wakesSincePoll;
 
-    EventLoopPart(ScheduledExecutorService loop, Part part, WakeSignal signal, long idleNanosMax) {
+    EventLoopPart(
+            ScheduledExecutorService loop,
+            Part part,
+            WakeSignal signal,
+            long idleNanosMax,
+            Runnable failureSignal) {
         this.loop = loop;
         this.part = part;
         this.signal = signal;
         this.idleNanosMax = idleNanosMax;
+        this.failureSignal = failureSignal;
     }
 
     /** Queues a turn. On the loop itself that takes no system call. Any thread. */
@@ -59,6 +66,7 @@ public final class EventLoopPart {
             loop.execute(runTurns);
         } catch (RejectedExecutionException ignored) {
             // The member is closing, or reportFailure will find that the loop has ended.
+            failureSignal.run();
         }
     }
 
@@ -83,6 +91,7 @@ public final class EventLoopPart {
             setTimer(waits ? part.patience(idleNanosMax) : 0);
         } catch (RuntimeException | Error thrown) {
             failure = thrown; // There may be no memory for a report now.
+            failureSignal.run();
         } finally {
             turning = null;
             // A listener may have set the flag, and a selector would then return at once.

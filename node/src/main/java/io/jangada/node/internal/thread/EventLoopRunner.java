@@ -18,6 +18,7 @@ public final class EventLoopRunner implements PartRunner {
     private final ScheduledExecutorService loop;
     private final PartThreads threads;
     private final List<Started> onLoop = new CopyOnWriteArrayList<>();
+    private Runnable failureSignal = () -> {};
 
     public EventLoopRunner(
             String memberId,
@@ -36,7 +37,7 @@ public final class EventLoopRunner implements PartRunner {
 
     @Override
     public void startNonBlocking(String partName, Part part, WakeSignal signal, long idleNanosMax) {
-        EventLoopPart started = new EventLoopPart(loop, part, signal, idleNanosMax);
+        EventLoopPart started = new EventLoopPart(loop, part, signal, idleNanosMax, failureSignal);
         onLoop.add(new Started(PartThreads.threadName(partName, memberId), started));
         started.wake();
     }
@@ -48,6 +49,11 @@ public final class EventLoopRunner implements PartRunner {
     }
 
     @Override
+    public void setFailureSignal(Runnable signal) {
+        failureSignal = signal;
+    }
+
+    @Override
     public void reportFailures() {
         try {
             for (Started each : onLoop) {
@@ -55,7 +61,7 @@ public final class EventLoopRunner implements PartRunner {
                         onFailure.accept(PartThreads.describeFailure(each.name, cause), cause));
             }
         } catch (OutOfMemoryError ignored) {
-            // The next call tries again.
+            failureSignal.run(); // The next call tries again.
         }
     }
 

@@ -27,6 +27,12 @@ public interface PartRunner {
     default void reportFailures() {}
 
     /**
+     * Sets what asks for an early {@link #reportFailures}. Call it before {@link
+     * #startNonBlocking}.
+     */
+    default void setFailureSignal(Runnable signal) {}
+
+    /**
      * Returns a source of the current stack of a part given to {@link #start}. Any thread may use
      * it.
      */

@@ -1,0 +1,57 @@
+package io.jangada.node.internal.queue;
+
+import static io.jangada.node.internal.queue.RequestWatchdog.PERIOD_NANOS;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.ReadOutcome;
+import io.jangada.node.Reason;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/** The driver gets no turn in these tests, as if the application blocked its thread. */
+final class RequestWatchdogTest {
+    private static final long FOREVER = Long.MAX_VALUE;
+
+    private long now;
+    private int wakes;
+    private final PendingReads reads = new PendingReads(16);
+    private final RequestWatchdog watchdog =
+            new RequestWatchdog(
+                    () -> now,
+                    3 * PERIOD_NANOS,
+                    new PendingProposals<>(16, 1000),
+                    reads,
+                    List.of(),
+                    () -> wakes++);
+
+    private long sleepAfterTurn() {
+        watchdog.turn();
+        return watchdog.patience(FOREVER);
+    }
+
+    @Test
+    void wakesByTimeOnlyWhileARequestIsPending() {
+        assertThat(sleepAfterTurn()).isEqualTo(FOREVER);
+        var read = watchdog.cover(reads.offerWithoutApply());
+        assertThat(wakes).isOne();
+        for (; now < 3 * PERIOD_NANOS; now += PERIOD_NANOS) {
+            assertThat(sleepAfterTurn()).isEqualTo(PERIOD_NANOS);
+        }
+
+        assertThat(sleepAfterTurn()).isEqualTo(FOREVER);
+        assertThat(read).isCompletedWithValue(new ReadOutcome.Refused(Reason.TIMED_OUT));
+    }
+
+    @Test
+    void streamOfShortRequestsWakesItOnce() {
+        watchdog.turn();
+        for (int i = 0; i < 3; i++) {
+            watchdog.alert();
+            assertThat(sleepAfterTurn()).isEqualTo(PERIOD_NANOS);
+        }
+        assertThat(wakes).isOne();
+    }
+}
