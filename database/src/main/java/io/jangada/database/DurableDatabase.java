@@ -72,6 +72,9 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     private Position committed = Position.NONE;
     private long discardedResultsUpTo;
 
+    /** Whether the last {@link #maintain} left nothing to do. Any thread may read it. */
+    private volatile boolean maintained;
+
     private enum Origin {
         CONVERSION,
         RESTORE,
@@ -296,6 +299,24 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
      */
     @Override
     public boolean maintain() {
+        boolean more = maintainStore();
+        DatabaseEngine engine = current;
+        maintained =
+                !more
+                        && engine != null
+                        && !engine.engine().isDiskFull()
+                        && !engine.isFlushing()
+                        && !engine.store().hasGarbage();
+        return more;
+    }
+
+    /** Always true while the store is on the heap. Any thread may call this. */
+    @Override
+    public boolean needsMaintenance() {
+        return !maintained || !unusedEngines.isEmpty() || store().failure() != null;
+    }
+
+    private boolean maintainStore() {
         closeUnusedEngines();
         DatabaseEngine engine = current;
         if (engine == null) {

@@ -346,4 +346,20 @@ final class DurableDatabaseTest {
         log.apply(database, 60);
         assertHasStateAt(60);
     }
+
+    @Test
+    void needsMaintenanceWhileGarbageWaitsForAPin() {
+        database.clusterVersionRaised(2);
+        apply(Put.of(Key.of("key"), Value.EMPTY));
+        database.commit(new Position(1, RandomLog.TERM));
+        try (var _ = database.store().pin()) {
+            apply(Put.of(Key.of("key"), Value.EMPTY));
+            apply(new Compact(3));
+            database.commit(new Position(3, RandomLog.TERM));
+            while (database.maintain()) {}
+            assertThat(database.needsMaintenance()).isTrue();
+        }
+        while (database.maintain()) {}
+        assertThat(database.needsMaintenance()).isFalse();
+    }
 }

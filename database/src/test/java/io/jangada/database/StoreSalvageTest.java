@@ -274,4 +274,14 @@ final class StoreSalvageTest {
         peer.apply(new Compact(5));
         assertThat(peer.database.patcher().read(request)).as("compacted").isNull();
     }
+
+    @Test
+    void needsMaintenanceOnceAReaderFindsCorruption() {
+        put("a");
+        maintain();
+        assertThat(database.needsMaintenance()).isFalse();
+
+        corrupt(Table.VALUES, 0);
+        assertThat(database.needsMaintenance()).isTrue();
+    }
 }

@@ -193,6 +193,14 @@ public final class Store {
     }
 
     /**
+     * Whether {@link #collectGarbage} has work left, including work that waits for a pin or for the
+     * engine. Only the writer may call this.
+     */
+    public boolean hasGarbage() {
+        return storage.isCollecting(history.compactRevision());
+    }
+
+    /**
      * @deprecated Use {@link #collectGarbage}.
      */
     @Deprecated

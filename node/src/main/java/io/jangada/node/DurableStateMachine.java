@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * state of some earlier {@code commit}. It must never store the changes of a batch without that
  * batch's position.
  *
- * <p>The apply thread calls all methods but {@link #open} and {@link #isDiskFull}; {@link
- * Node#close} calls {@link #flush} and {@link #durableIndex} once that thread has ended. The
- * application closes the machine after the member.
+ * <p>The apply thread calls all methods but {@link #open}, {@link #needsMaintenance} and {@link
+ * #isDiskFull}; {@link Node#close} calls {@link #flush} and {@link #durableIndex} once that thread
+ * has ended. The application closes the machine after the member.
  *
  * <p>After a start, the member calls {@link #applied} and runs queries only once it has seen the
  * stored position committed, which needs a leader. It then calls {@link #clusterVersionRaised} with
@@ -90,6 +90,17 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
      */
     default boolean isDiskFull() {
         return false;
+    }
+
+    /**
+     * Whether an idle member must call {@link #maintain} twice a second. While this is false, the
+     * apply thread sleeps, and the Raft thread asks again at least at each heartbeat. It must also
+     * be true when {@link #damage} or the {@link #patcher} has something new to report.
+     *
+     * <p>Any thread may call this, so it must be cheap, and must neither block nor throw.
+     */
+    default boolean needsMaintenance() {
+        return true;
     }
 
     /**

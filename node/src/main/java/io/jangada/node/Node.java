@@ -79,10 +79,7 @@ import java.util.function.Supplier;
 public final class Node<R> implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Node.class.getName());
 
-    /** {@link StateMachine#maintain} is promised two calls a second. */
-    private static final long APPLY_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-    /** For the parts that are woken for their work, or state their own deadlines. */
+    /** Parts are woken for their work, or state their own deadlines. */
     private static final long UNTIMED_IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** How long {@link #close} waits for a durable state machine's flush, and how often it asks. */
@@ -160,7 +157,7 @@ public final class Node<R> implements AutoCloseable {
         WakeSignal catchUp = new WakeSignal();
         threads.start("catchup", member.catchUpWorker(catchUp), catchUp, UNTIMED_IDLE_NANOS);
         threads.start("log", log, logSignal, UNTIMED_IDLE_NANOS);
-        threads.start("apply", member.applier(), apply, APPLY_IDLE_NANOS);
+        threads.start("apply", member.applier(), apply, UNTIMED_IDLE_NANOS);
         var stalls =
                 new ApplyStallLogger(
                         config.self(), new MemberNames(names), threads.stackOf("apply"), log);
@@ -171,43 +168,46 @@ public final class Node<R> implements AutoCloseable {
         // batch.
         WakeSignal append = Objects.requireNonNull(disk.get(Lane.APPEND));
         WakeSignal watchdogSignal = new WakeSignal();
-this.watchdog = new RequestWatchdog(
+        this.watchdog =
+                new RequestWatchdog(
                         clock,
                         config.requestTimeout(),
                         member.context.proposals(),
                         member.context.reads(),
-                        member.driver.requestQueues(), watchdogSignal);
-threads.setFailureSignal(watchdog::alert);
+                        member.driver.requestQueues(),
+                        watchdogSignal);
+        threads.setFailureSignal(watchdog::alert);
+        Part raft = beforeEachTurn(member.context.applier()::wakeForMaintenance, member.driver());
         threads.startNonBlocking(
-                "raft",
-                append.deferDuring(watchdog.watch(member.driver())),
-                driver,
-                UNTIMED_IDLE_NANOS);
+                "raft", append.deferDuring(watchdog.watch(raft)), driver, UNTIMED_IDLE_NANOS);
         this.watchdogThread = scheduler.newRunner(config.self().toString(), member::fail, null);
         watchdogThread.start(
-                "watchdog", beforeEachTurn(this::reportFailures, watchdog), watchdogSignal, UNTIMED_IDLE_NANOS);
-}
+                "watchdog",
+                beforeEachTurn(this::reportFailures, watchdog),
+                watchdogSignal,
+                UNTIMED_IDLE_NANOS);
+    }
 
-private void reportFailures() {
-if (!closing.get()) { // Closing the transport ends its event loops.
-threads.reportFailures();
-}
-}
+    private void reportFailures() {
+        if (!closing.get()) { // Closing the transport ends its event loops.
+            threads.reportFailures();
+        }
+    }
 
-private static Part beforeEachTurn(Runnable action, Part part) {
-return new Part() {
-@Override
-public boolean turn() {
-action.run();
-return part.turn();
-}
+    private static Part beforeEachTurn(Runnable action, Part part) {
+        return new Part() {
+            @Override
+            public boolean turn() {
+                action.run();
+                return part.turn();
+            }
 
-@Override
-public long patience(long usual) {
-return part.patience(usual);
-}
-};
-}
+            @Override
+            public long patience(long usual) {
+                return part.patience(usual);
+            }
+        };
+    }
 
     /**
      * Starts a member on an in-memory network with the default settings: a heartbeat every 100 ms

@@ -102,6 +102,7 @@ public interface StateMachine<R> {
      * Members call it at different times, so it must not change the replicated state.
      *
      * @return true if more work is ready, in which case the next call follows without a pause
+     * @see DurableStateMachine#needsMaintenance
      */
     default boolean maintain() {
         return false;

@@ -88,6 +88,11 @@ public record EngineDatabase(DurableDatabase database, Checker checker, Choice c
     }
 
     @Override
+    public boolean needsMaintenance() {
+        return database.needsMaintenance();
+    }
+
+    @Override
     public Image snapshot() {
         return database.snapshot();
     }

@@ -246,6 +246,10 @@ public final class DatabaseEngine {
         }
     }
 
+    public boolean isFlushing() {
+        return flushPostponed || !flushes.isEmpty();
+    }
+
     /** Takes note of completed flushes, and throws if one has failed. */
     public void pollFlushes() {
         if (flushPostponed) {

@@ -389,6 +389,11 @@ public final class EngineVersionStorage implements VersionStorage {
         return more;
     }
 
+    @Override
+    public boolean isCollecting(long compacted) {
+        return collector.hasGarbage(compacted) || reclaimer.isRunning();
+    }
+
     /** Garbage does no harm but for its space, and {@link #failure} reports the corruption. */
     private void collectUntilCorruption(long floor, int steps) {
         try {

@@ -55,4 +55,8 @@ final class SpaceReclaimer {
             running = engine.reclaimSpace();
         }
     }
+
+    boolean isRunning() {
+        return running != null;
+    }
 }

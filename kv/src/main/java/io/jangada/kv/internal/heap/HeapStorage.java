@@ -230,4 +230,9 @@ public final class HeapStorage implements VersionStorage, VersionReader {
             keyIndex.remove(key);
         }
     }
+
+    @Override
+    public boolean isCollecting(long compacted) {
+        return hasGarbage(compacted);
+    }
 }

@@ -55,6 +55,9 @@ public interface VersionStorage {
     /** Frees compacted versions as {@link Store#collectGarbage} describes. */
     boolean collectGarbage(long compacted, int steps);
 
+    /** Whether {@link #collectGarbage} has work left, even if that has to wait. */
+    boolean isCollecting(long compacted);
+
     /** Notes that a lease was granted or changed, or has ended if {@code lease} is null. */
     default void saveLease(long id, @Nullable Lease lease) {}
 

@@ -46,6 +46,8 @@ import java.util.function.LongUnaryOperator;
  * applied.
  */
 public final class Applier<R> implements Part {
+    /** {@link StateMachine#maintain} is promised two calls a second. */
+    static final long POLL_NANOS = 500_000_000L;
 
     /** An item of the work queue. Items are processed in order. */
     private sealed interface Work {}
@@ -116,6 +118,9 @@ public final class Applier<R> implements Part {
     private volatile long lingerNanos;
     private volatile long snapshotBytes;
     private volatile boolean stopped;
+
+    /** The last turn left nothing that waits for time to pass. */
+    private volatile boolean asleep;
 
     /** True once the state machine has thrown. The driver is notified and stops the member. */
     private volatile boolean failed;
@@ -318,7 +323,15 @@ public final class Applier<R> implements Part {
 
     @Override
     public long patience(long usualNanos) {
-        return capture.patience(usualNanos);
+        boolean untimed = asleep && !adapter.needsMaintenance();
+        return capture.patience(untimed ? usualNanos : Math.min(usualNanos, POLL_NANOS));
+    }
+
+    /** Wakes a sleeping apply thread if the state machine has found work meanwhile. Any thread. */
+    public void wakeForMaintenance() {
+        if (asleep && adapter.needsMaintenance()) {
+            wake.run();
+        }
     }
 
     /** The value of {@link StateMachine#linger} after the last batch. */
@@ -333,6 +346,7 @@ public final class Applier<R> implements Part {
 
     @Override
     public boolean turn() {
+        asleep = false;
         synchronized (this) {
             if (stopped || failed) {
                 return false;
@@ -370,6 +384,7 @@ public final class Applier<R> implements Part {
                 worked |= patches.advance();
                 damage.poll();
                 worked |= continueCapture();
+                asleep = !worked && !snapshotRequested && !adapter.needsMaintenance();
             }
         } catch (RuntimeException | VirtualMachineError thrown) {
             if (activity != Activity.LOADING && damage.tryHalt(thrown)) {

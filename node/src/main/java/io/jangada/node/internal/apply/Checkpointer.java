@@ -139,6 +139,9 @@ public final class Checkpointer implements SnapshotCapture {
 
     @Override
     public long patience(long usualNanos) {
-        return pending == null ? usualNanos : Math.min(usualNanos, FLUSH_POLL_NANOS);
+        if (pending != null) {
+            return Math.min(usualNanos, FLUSH_POLL_NANOS);
+        }
+        return exportRequested ? Math.min(usualNanos, Applier.POLL_NANOS) : usualNanos;
     }
 }

@@ -243,6 +243,11 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
     }
 
     @Override
+    public boolean needsMaintenance() {
+        return machine.needsMaintenance();
+    }
+
+    @Override
     public boolean maintain() {
         return machine.maintain();
     }

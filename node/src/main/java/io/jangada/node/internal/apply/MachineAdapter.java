@@ -21,7 +21,23 @@ import java.util.function.LongUnaryOperator;
  * for those of {@link DurableStateMachine}.
  */
 sealed interface MachineAdapter<R> permits MachineAdapter.InMemory, DurableMachineAdapter {
-    record InMemory<R>(StateMachine<R> target) implements MachineAdapter<R> {}
+    record InMemory<R>(StateMachine<R> target, boolean needsMaintenance)
+            implements MachineAdapter<R> {
+        InMemory(StateMachine<R> target) {
+            this(target, overridesMaintain(target));
+        }
+
+        private static boolean overridesMaintain(StateMachine<?> machine) {
+            try {
+                return machine.getClass().getMethod("maintain").getDeclaringClass()
+                        != StateMachine.class;
+            } catch (NoSuchMethodException | LinkageError unknown) {
+                return true; // Another method may name a class that is absent.
+            }
+        }
+    }
+
+    boolean needsMaintenance();
 
     /** The machine that is given every entry after the member's snapshot. */
     StateMachine<R> target();

@@ -66,6 +66,9 @@ public final class AuthTokens {
     private volatile @Nullable StateMemory memory;
     private long lastExpiryNanos;
 
+    /** No simple token was last used before this time. */
+    private volatile long oldestUseNanos;
+
     /** The index of the last login that was applied here. */
     private volatile long lastLoginIndex;
 
@@ -98,6 +101,7 @@ public final class AuthTokens {
         this.wallClock = wallClock;
         this.ttlNanos = ttl.toNanos();
         this.lastExpiryNanos = clock.getAsLong();
+        this.oldestUseNanos = lastExpiryNanos;
         this.local = new LocalTokens(random, clock, ttlNanos);
     }
 
@@ -180,7 +184,13 @@ public final class AuthTokens {
         while ((expired = tokens.findUnusedSince(now - ttlNanos)) != null) {
             drop(expired);
         }
+        oldestUseNanos = tokens.oldestUseNanos(now);
         return true;
+    }
+
+    /** Whether {@link #dropExpired} may find a token. Any thread. */
+    boolean isExpiryDue() {
+        return clock.getAsLong() - oldestUseNanos > ttlNanos;
     }
 
     private boolean add(Bytes login, long index, long now) {
@@ -196,6 +206,7 @@ public final class AuthTokens {
         if (tokens.add(added)) {
             heapBytes.addAndGet(StateCosts.ofToken(user));
         }
+        oldestUseNanos = tokens.oldestUseNanos(now);
         return true;
     }
 

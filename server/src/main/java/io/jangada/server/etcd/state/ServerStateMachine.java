@@ -82,6 +82,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private final WriteBudgets budgets;
     private final Supplier<ActiveStore> active;
     private final CompactionProgress compactions = new CompactionProgress();
+    private volatile boolean compactionAwaitsWatches;
 
     /**
      * @param database a database that is already open
@@ -308,7 +309,13 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         if (!more) {
             compactions.markDeleted(Math.min(pinned, database.store().compactRevision()));
         }
+        compactionAwaitsWatches = pinned < database.store().compactRevision();
         return more;
+    }
+
+    @Override
+    public boolean needsMaintenance() {
+        return compactionAwaitsWatches || database.needsMaintenance() || tokens.isExpiryDue();
     }
 
     public CompactionProgress compactionProgress() {

@@ -127,6 +127,11 @@ final class SimpleTokens {
         return null;
     }
 
+    /** Returns a time before which no token was last used. */
+    long oldestUseNanos(long now) {
+        return byUse.isEmpty() ? now : byUse.first().queuedNanos;
+    }
+
     /** The user must have a token. */
     SimpleToken leastRecentlyUsed(String user) {
         SortedSet<SimpleToken> queue = queueOf(user);

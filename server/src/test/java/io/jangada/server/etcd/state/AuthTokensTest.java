@@ -152,4 +152,18 @@ final class AuthTokensTest {
         assertThat(tokens.dropExpired()).isTrue();
         assertThat(tokens.bytesNeededFor("ann")).isZero();
     }
+
+    @Test
+    void expiryIsDueOnlyWhenTheOldestTokenMayHaveEnded() {
+        Bytes login = tokens.newLoginEntry("ann");
+        minutes = 4;
+        tokens = startMember(0);
+        String _ = applyLogin(login);
+        assertThat(tokens.isExpiryDue()).isFalse();
+
+        minutes = 7;
+        assertThat(tokens.isExpiryDue()).isTrue();
+        assertThat(tokens.dropExpired()).isTrue();
+        assertThat(tokens.isExpiryDue()).isFalse();
+    }
 }

@@ -147,6 +147,11 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
     }
 
     @Override
+    public boolean needsMaintenance() {
+        return machine.needsMaintenance();
+    }
+
+    @Override
     public boolean maintain() {
         boolean wasDurable = machine.isDurable();
         if (!wasDurable && clusterVersion() > ClusterVersion.INITIAL) {

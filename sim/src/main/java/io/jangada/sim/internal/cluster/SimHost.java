@@ -445,14 +445,16 @@ public final class SimHost<R> {
         }
     }
 
-    /** As in a real member, every agent but the applier sleeps for as long as it says. */
+    /** As in a real member, every agent sleeps for as long as it says. */
     private boolean turnUnlessAsleep(int agent) {
         Part part = agents.get(agent);
-        if (!isShipped() || agent == APPLIER) {
+        if (!isShipped()) {
             return part.turn();
         }
         long now = clock.read(world.now());
-        if (now < sleepsUntil[agent]) {
+        // A real member's Raft thread wakes the applier when the state machine needs maintenance.
+        boolean needed = agent == APPLIER && part.patience(SLEEP_NANOS_MAX) <= IDLE_NANOS;
+        if (now < sleepsUntil[agent] && !needed) {
             return false;
         }
         endSleep(agent);
