@@ -59,7 +59,6 @@ public final class Host<E extends Exception> implements Closeable {
     /** Owns the storage and the transport, once it exists. */
     private @Nullable Node<?> node;
 
-    /** The environment's, on the transport's Raft thread if that has one. */
     private long electionTimeoutNanos;
 
     /**

@@ -104,10 +104,11 @@ public final class ServerReadiness {
                         state.cause() == before.cause() ? before.causeNanos() : now,
                         hasLeader,
                         hasLeader == before.hasLeader() ? before.leaderNanos() : now);
-        startup.observe(
-                state.isReady() && !node.isBusy(),
-                status.commitIndex() + status.lastApplied() + (hasLeader ? 1 : 0),
-                now);
+        boolean waits =
+                state.isReady()
+                        ? node.isBusy()
+                        : isStepOfStart(state.cause()) || state.cause() == Cause.BEHIND;
+        startup.observe(!waits, status.lastApplied() + (hasLeader ? 1 : 0), now);
         return state;
     }
 
@@ -135,11 +136,14 @@ public final class ServerReadiness {
     public boolean isAboutToServe() {
         Cause cause = current().cause();
         Observation seen = last;
-        boolean passes =
-                cause == Cause.NO_LEADER
-                        || cause == Cause.CATCHING_UP
-                        || (cause == Cause.UNVERIFIED && trust.get() == StoreTrust.UNCHECKED);
-        return passes && (cause != seen.cause() || clock.now() - seen.causeNanos() < graceNanos);
+        return isStepOfStart(cause)
+                && (cause != seen.cause() || clock.now() - seen.causeNanos() < graceNanos);
+    }
+
+    private boolean isStepOfStart(Cause cause) {
+        return cause == Cause.NO_LEADER
+                || cause == Cause.CATCHING_UP
+                || (cause == Cause.UNVERIFIED && trust.get() == StoreTrust.UNCHECKED);
     }
 
     /**

@@ -20,10 +20,10 @@ final class StartupProgress {
     private volatile boolean underWay = true;
 
     /**
-     * @param serves whether the member can take calls now
+     * @param settled whether the member can take calls, or has a fault to report
      * @param position any number that grows while the member catches up
      */
-    void observe(boolean serves, long position, long nowNanos) {
+    void observe(boolean settled, long position, long nowNanos) {
         if (!observed) {
             startNanos = nowNanos;
         }
@@ -32,7 +32,7 @@ final class StartupProgress {
             progressNanos = nowNanos;
         }
         observed = true;
-        if (serves
+        if (settled
                 || nowNanos - progressNanos >= STALL_NANOS
                 || nowNanos - startNanos >= TOTAL_NANOS_MAX) {
             underWay = false;
