@@ -1,6 +1,8 @@
 package io.jangada.sim.testkit;
 
+import io.jangada.node.RaftCodec;
 import io.jangada.node.StateMachine;
+import io.jangada.node.TypedStateMachine;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -79,6 +81,21 @@ public final class Simulation<M extends StateMachine<?>> {
     public Simulation<M> commands(Function<? super Random, Bytes> generator) {
         this.generator = Objects.requireNonNull(generator, "commands must not be null");
         return this;
+    }
+
+    /**
+     * Like {@link #commands(Function)}, for a {@link TypedStateMachine}. The simulation fails if
+     * the codec cannot decode a command that it has encoded, since a member would reject that.
+     */
+    public <C> Simulation<M> commands(
+            RaftCodec<C> codec, Function<? super Random, ? extends C> generator) {
+        Objects.requireNonNull(codec, "codec must not be null");
+        Objects.requireNonNull(generator, "commands must not be null");
+        return commands(random -> {
+            Bytes command = codec.encode(generator.apply(random));
+            C unused = codec.decode(command);
+            return command;
+        });
     }
 
     /**
