@@ -10,6 +10,8 @@ module io.jangada.node {
     exports io.jangada.node.storage;
     exports io.jangada.node.internal.thread to
             io.jangada.embedded;
+    exports io.jangada.node.internal.sharedlog to
+            io.jangada.embedded;
     exports io.jangada.node.internal.wire to
             io.jangada.transport;
 }

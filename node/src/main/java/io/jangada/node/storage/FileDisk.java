@@ -1,6 +1,7 @@
 package io.jangada.node.storage;
 
 import io.jangada.node.internal.disk.DirectReader;
+import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.node.internal.disk.UninterruptibleFile;
 
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -186,7 +186,7 @@ public final class FileDisk implements Disk {
                 channel.writeFully(position, zeros);
             }
         } catch (IOException failure) {
-            throw classify(failure);
+            throw DiskErrors.classify(failure);
         }
     }
 
@@ -217,7 +217,7 @@ public final class FileDisk implements Disk {
         try {
             channel(file).writeFully(position, bytes);
         } catch (IOException failure) {
-            throw classify(failure);
+            throw DiskErrors.classify(failure);
         }
     }
 
@@ -226,7 +226,7 @@ public final class FileDisk implements Disk {
         try {
             channel(file).force(true);
         } catch (IOException failure) {
-            throw classify(failure);
+            throw DiskErrors.classify(failure);
         }
     }
 
@@ -338,7 +338,7 @@ public final class FileDisk implements Disk {
         try {
             execute(operation);
         } catch (IOException thrown) {
-            failure = classify(thrown);
+            failure = DiskErrors.classify(thrown);
         }
         done.done(failure);
     }
@@ -390,14 +390,5 @@ public final class FileDisk implements Disk {
         if (channel != null) {
             channel.close();
         }
-    }
-
-    /**
-     * Converts a disk-full error to {@link NoSpace}. The JDK reports it only in the message text.
-     */
-    private static IOException classify(IOException failure) {
-        String message = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
-        boolean full = message.contains("no space left") || message.contains("quota exceeded");
-        return full ? new NoSpace(message, failure) : failure;
     }
 }

@@ -103,6 +103,9 @@ final class MemoryDisk implements Disk {
     /** The capacity of the disk in bytes. */
     long capacity = Long.MAX_VALUE;
 
+    /** The free space that the disk reports. */
+    long usableBytes = Long.MAX_VALUE;
+
     /** Operations that find the disk full, by label. */
     Predicate<String> full = label -> false;
 
@@ -313,6 +316,11 @@ final class MemoryDisk implements Disk {
         names.remove(file);
         change(file, null, null);
         stepped();
+    }
+
+    @Override
+    public long usableBytes() {
+        return usableBytes;
     }
 
     @Override

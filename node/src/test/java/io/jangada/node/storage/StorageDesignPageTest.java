@@ -37,13 +37,14 @@ final class StorageDesignPageTest {
                                         ManifestCodec.CHECKPOINT_VERSION)
                                 .toArray());
 
-        assertThat(MetadataBlock.Kind.values()).hasSize(4);
+        assertThat(MetadataBlock.Kind.values()).hasSize(5);
         assertThat(table("| structure | magic | kind | newest version |", 4))
                 .containsExactly(
                         blockRow("identity block", MetadataBlock.Kind.IDENTITY),
                         blockRow("vote block", MetadataBlock.Kind.VOTE),
                         blockRow("segment header block", MetadataBlock.Kind.SEGMENT),
                         blockRow("boots block", MetadataBlock.Kind.BOOTS),
+                        blockRow("shared log block", MetadataBlock.Kind.SHARED_LOG),
                         List.of("log record", magic(logRecord), "", "" + logRecord.get(4)),
                         List.of(
                                 "snapshot manifest",

@@ -1,10 +1,16 @@
 package io.jangada.node.internal.disk;
 
+import io.jangada.node.storage.Disk;
+
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
+import java.util.Locale;
 
-/** Describes I/O errors for an operator, without the names of exception classes. */
+/**
+ * Classifies I/O errors, and describes them for an operator, without the names of exception
+ * classes.
+ */
 public final class DiskErrors {
     private DiskErrors() {}
 
@@ -15,5 +21,15 @@ public final class DiskErrors {
             case NoSuchFileException missing -> missing.getFile() + ": no such file";
             default -> failure.getMessage() == null ? "input/output error" : failure.getMessage();
         };
+    }
+
+    /**
+     * Converts a disk-full error to {@link Disk.NoSpace}. The JDK reports it only in the message
+     * text.
+     */
+    public static IOException classify(IOException failure) {
+        String message = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
+        boolean full = message.contains("no space left") || message.contains("quota exceeded");
+        return full ? new Disk.NoSpace(message, failure) : failure;
     }
 }

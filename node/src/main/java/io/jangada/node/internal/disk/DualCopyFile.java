@@ -34,6 +34,11 @@ public record DualCopyFile(@Nullable MetadataBlock best, boolean hasCorruptCopy)
             disk.write(temporary, (long) copy * MetadataBlock.BYTES, contents.encode(copy));
         }
         disk.force(temporary);
+        publish(disk, temporary, file);
+    }
+
+    /** Durably renames a new file, or else leaves no file of that name. */
+    public static void publish(Disk disk, String temporary, String file) throws IOException {
         disk.rename(temporary, file);
         try {
             disk.forceDirectory();

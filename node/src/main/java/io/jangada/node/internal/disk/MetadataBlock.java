@@ -27,7 +27,8 @@ public record MetadataBlock(
         IDENTITY(1, 3),
         VOTE(2, 1),
         SEGMENT(3, 1),
-        BOOTS(4, 1);
+        BOOTS(4, 1),
+        SHARED_LOG(5, 1);
 
         private final int code;
 

@@ -5,6 +5,7 @@ import io.jangada.node.internal.disk.FileWindow;
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.disk.SparseDisk;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.wal.WalBase;
 import io.jangada.node.internal.wal.WalEntryIndex;
@@ -141,7 +142,11 @@ public final class RecoverySegmentReader {
                 inferred == null
                         ? WalSegmentScan.readHeader(disk, file, number, storageId)
                         : inferred;
-        FileWindow window = new FileWindow(disk, file, segment.bytes);
+        int extent =
+                disk instanceof SparseDisk && inferred == null
+                        ? SparseSegmentExtent.find(disk, segment, storageId)
+                        : segment.bytes;
+        FileWindow window = new FileWindow(disk, file, extent);
         if (WalSegmentScan.isBlank(disk, segment, window)) {
             if (inferred == null) {
                 blank.add(segment);

@@ -123,12 +123,14 @@ public final class WalSegmentScan {
         return new WalSegment(file, number, block.body().getInt(0), block.body().getInt(4));
     }
 
-    /** Whether the segment has its full size and holds only zeros after its header. */
+    /**
+     * Whether the segment has its full size and holds only zeros after its header in the window.
+     */
     static boolean isBlank(Disk disk, WalSegment segment, FileWindow window) throws IOException {
         if (disk.size(segment.file) != segment.bytes) {
             return false;
         }
-        for (int at = MetadataBlock.BYTES; at < segment.bytes; at += FileLayout.BLOCK) {
+        for (int at = MetadataBlock.BYTES; at < window.limit; at += FileLayout.BLOCK) {
             int start = window.seek(at, FileLayout.BLOCK);
             int end = start + FileLayout.BLOCK;
             if (firstNonZero(window.bytes(), start, end) < end) {

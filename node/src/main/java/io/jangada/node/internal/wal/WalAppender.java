@@ -178,6 +178,9 @@ public final class WalAppender {
         for (WriteRequest request = requests.poll(); request != null; request = requests.poll()) {
             taken.add(request);
         }
+        if (preallocator.isSpaceExhausted()) {
+            return false;
+        }
         proving = taken.isEmpty();
         if (proving && !(unproven && wal.now() - syncedAtNanos >= PROOF_DELAY_NANOS)) {
             return false;

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.wal;
 
+import io.jangada.node.internal.disk.SparseDisk;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Lane;
 
@@ -27,6 +28,7 @@ public final class WalSegmentPreallocator {
     private static final long BACKOFF_MAX_NANOS = 4_000_000_000L;
 
     private final WalContext wal;
+    private final @Nullable SparseDisk sparse;
     private final AtomicReference<@Nullable WalSegment> ready = new AtomicReference<>();
 
     /** Becomes the ready segment once a later one exists, so that segments are used in order. */
@@ -41,6 +43,10 @@ public final class WalSegmentPreallocator {
 
     WalSegmentPreallocator(WalContext wal) {
         this.wal = wal;
+        this.sparse = wal.disk() instanceof SparseDisk disk ? disk : null;
+        if (sparse != null) {
+            sparse.setFailureSignal(() -> wal.listener().due(Lane.PREPARE));
+        }
         this.reserve = wal.opened().reserve();
         WalSegment highest = reserve == null ? wal.opened().segment() : reserve;
         this.nextNumber = highest.number + 1;
@@ -55,7 +61,12 @@ public final class WalSegmentPreallocator {
     }
 
     public boolean isDiskFull() {
-        return diskFull;
+        return diskFull || (sparse != null && sparse.isSpaceLow());
+    }
+
+    /** Whether the disk has no blocks for the holes of a sparse segment. */
+    boolean isSpaceExhausted() {
+        return sparse != null && sparse.isSpaceExhausted();
     }
 
     /** The free space of the disk at the last {@link #checkDisk}. */
@@ -99,6 +110,10 @@ public final class WalSegmentPreallocator {
     /** Measures the free space, and returns whether the journal may still write. Any lane. */
     boolean checkDisk() {
         usableBytes = wal.disk().usableBytes();
+        IOException failure = sparse == null ? null : sparse.failure();
+        if (failure != null) {
+            wal.fail("the disk failed", failure);
+        }
         if (wal.hasFailed() || !checkLock()) {
             return false;
         }

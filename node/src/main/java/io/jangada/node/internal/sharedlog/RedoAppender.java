@@ -1,0 +1,165 @@
+package io.jangada.node.internal.sharedlog;
+
+import io.jangada.node.Part;
+import io.jangada.node.storage.Disk;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Writes the queued writes of all groups as one batch with one fsync, and calls their completions.
+ * It touches no group's file. The log thread owns all but the queue, which holds at most a batch
+ * and a vote of each group, since a journal waits for their completions.
+ */
+final class RedoAppender implements Part {
+    /** The largest batch, unless a single record is larger. */
+    private static final int BATCH_BYTES_MAX = 1 << 20;
+
+    private record Request(
+            ReplicaWrites replica,
+            String file,
+            RedoRecord record,
+            long fileBytes,
+            Disk.Completion done) {}
+
+    private final Disk disk;
+    private final LogHealth health;
+    private final RedoRing ring;
+    private final RedoCheckpointer checkpointer;
+    private final Runnable wake;
+    private final Queue<Request> queue = new ConcurrentLinkedQueue<>();
+    private ByteBuffer buffer = ByteBuffer.allocate(0);
+    private boolean writing;
+
+    RedoAppender(
+            Disk disk,
+            LogHealth health,
+            RedoRing ring,
+            RedoCheckpointer checkpointer,
+            Runnable wake) {
+        this.disk = disk;
+        this.health = health;
+        this.ring = ring;
+        this.checkpointer = checkpointer;
+        this.wake = wake;
+    }
+
+    void submit(ReplicaWrites replica, Disk.Operation.Write write, Disk.Completion done) {
+        long fileBytes = 0;
+        for (Disk.Piece piece : write.pieces()) {
+            fileBytes += piece.bytes().remaining();
+        }
+        RedoRecord record = RedoRecord.of(replica.key, write);
+        if (record.size() > ring.recordBytesMax()) {
+            replica.fail(
+                    new IOException(
+                            "a write of %d bytes exceeds the shared log's limit of %d"
+                                    .formatted(record.size(), ring.recordBytesMax())));
+        }
+        queue.add(new Request(replica, write.file(), record, fileBytes, done));
+        wake.run();
+    }
+
+    @Override
+    public boolean turn() {
+        if (writing || queue.isEmpty()) {
+            return false;
+        }
+        health.checkIfDue();
+        IOException failure = health.failure();
+        if (failure != null) {
+            complete(queue.remove(), failure);
+            return true;
+        }
+        RedoCheckpointer.Position start = checkpointer.start();
+        RedoCheckpointer.Position end = checkpointer.end();
+        long room = (start.block() + ring.blocks() - end.block()) * RedoRing.PAYLOAD_BYTES;
+        List<Request> batch = new ArrayList<>();
+        int bytes = 0;
+        long fileBytes = end.fileBytes();
+        for (Request next = queue.peek(); next != null; next = queue.peek()) {
+            int size = next.record().size();
+            boolean fits =
+                    bytes + size <= (batch.isEmpty() ? room : Math.min(room, BATCH_BYTES_MAX))
+                            && fileBytes - start.fileBytes() < ring.fileBytesMax();
+            if (!fits && next.replica().failure() == null) {
+                break;
+            }
+            queue.remove();
+            if (next.replica().assign(RedoRing.lsn(end.block()) + bytes)) {
+                batch.add(next);
+                bytes += size;
+                fileBytes += next.fileBytes();
+            } else {
+                complete(next, next.replica().failure());
+            }
+        }
+        if (batch.isEmpty()) {
+            return false;
+        }
+        write(batch, bytes, end.block(), fileBytes);
+        return true;
+    }
+
+    private void write(List<Request> batch, int bytes, long first, long fileBytes) {
+        int blocks = RedoRing.blocksFor(bytes);
+        int needed = blocks * RedoRing.BLOCK_BYTES;
+        if (buffer.capacity() < needed) {
+            buffer = ByteBuffer.allocateDirect(needed + Math.min(needed, BATCH_BYTES_MAX));
+        }
+        List<RedoRecord> records = batch.stream().map(Request::record).toList();
+        RedoCheckpointer.Position next = new RedoCheckpointer.Position(first + blocks, fileBytes);
+        writing = true;
+        disk.submit(
+                ring.encode(first, records, bytes, buffer),
+                failure -> onWritten(batch, first, next, failure));
+    }
+
+    private void onWritten(
+            List<Request> batch,
+            long first,
+            RedoCheckpointer.Position next,
+            @Nullable IOException failure) {
+        if (failure != null) {
+            health.fail(failure);
+            batch.forEach(request -> complete(request, health.failure()));
+        } else {
+            long lsn = RedoRing.lsn(first);
+            for (Request request : batch) {
+                ReplicaWrites replica = request.replica();
+                boolean acknowledged = replica.acknowledge(request.record(), request.file(), lsn);
+                complete(request, acknowledged ? null : replica.failure());
+                lsn += request.record().size();
+            }
+            checkpointer.onAppended(next);
+        }
+        writing = false;
+        if (!queue.isEmpty()) {
+            wake.run();
+        }
+    }
+
+    private static void complete(Request request, @Nullable IOException failure) {
+        if (request.replica().isClosed()) {
+            return;
+        }
+        try {
+            request.done().done(failure);
+        } catch (RuntimeException broken) {
+            request.replica()
+                    .fail(
+                            new IOException(
+                                    "completing a write of "
+                                            + request.file()
+                                            + " failed: "
+                                            + broken,
+                                    broken));
+        }
+    }
+}

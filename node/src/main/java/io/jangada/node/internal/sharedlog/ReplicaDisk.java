@@ -1,0 +1,182 @@
+package io.jangada.node.internal.sharedlog;
+
+import io.jangada.node.internal.disk.SparseDisk;
+import io.jangada.node.internal.snapshotfile.SnapshotFiles;
+import io.jangada.node.storage.Disk;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * The disk of one replica's journal. Submitted writes go through the shared log, and all other
+ * operations to the replica's files, in an order that a replay preserves. The caller does not
+ * change a file while a write to it is in flight.
+ */
+final class ReplicaDisk implements SparseDisk {
+    private final Disk files;
+    private final ReplicaWrites writes;
+    private final LogHealth health;
+    private final RedoAppender appender;
+    private final RedoCheckpointer checkpointer;
+
+    ReplicaDisk(
+            Disk files,
+            ReplicaWrites writes,
+            LogHealth health,
+            RedoAppender appender,
+            RedoCheckpointer checkpointer) {
+        this.files = files;
+        this.writes = writes;
+        this.health = health;
+        this.appender = appender;
+        this.checkpointer = checkpointer;
+    }
+
+    @Override
+    public void submit(Operation operation, Completion done) {
+        switch (operation) {
+            case Operation.Write write -> appender.submit(writes, write, done);
+            case Operation.Read read -> {
+                try {
+                    writes.makeVisible(read.file());
+                } catch (IOException failure) {
+                    done.done(failure);
+                    return;
+                }
+                files.submit(read, done);
+            }
+        }
+    }
+
+    @Override
+    public List<String> list() throws IOException {
+        return files.list();
+    }
+
+    @Override
+    public long size(String file) throws IOException {
+        writes.makeVisible(file);
+        return files.size(file);
+    }
+
+    @Override
+    public int read(String file, long position, ByteBuffer target) throws IOException {
+        writes.makeVisible(file);
+        return files.read(file, position, target);
+    }
+
+    @Override
+    public int readUncached(String file, long position, ByteBuffer target) throws IOException {
+        writes.makeVisible(file);
+        return files.readUncached(file, position, target);
+    }
+
+    private void beforeChange(String file) throws IOException {
+        requireLock();
+        checkpointer.release(writes, file);
+    }
+
+    @Override
+    public void create(String file, long bytes) throws IOException {
+        beforeChange(file);
+        files.create(file, bytes);
+    }
+
+    @Override
+    public void write(String file, long position, ByteBuffer bytes) throws IOException {
+        beforeChange(file);
+        if (SnapshotFiles.isSnapshotFile(file)) {
+            health.checkIfDue();
+            if (health.usableBytes() < bytes.remaining()) {
+                throw new NoSpace("the remaining space is reserved for the shared log", null);
+            }
+        }
+        files.write(file, position, bytes);
+    }
+
+    @Override
+    public void force(String file) throws IOException {
+        // Otherwise this fsync could consume the error that is meant for a checkpoint's.
+        beforeChange(file);
+        files.force(file);
+    }
+
+    @Override
+    public void forceDirectory() throws IOException {
+        files.forceDirectory();
+    }
+
+    @Override
+    public void rename(String from, String to) throws IOException {
+        beforeChange(from);
+        beforeChange(to);
+        files.rename(from, to);
+    }
+
+    @Override
+    public void truncate(String file, long bytes) throws IOException {
+        beforeChange(file);
+        files.truncate(file, bytes);
+    }
+
+    @Override
+    public void delete(String file) throws IOException {
+        beforeChange(file);
+        files.delete(file);
+    }
+
+    @Override
+    public long usableBytes() {
+        return Math.min(health.usableBytes(), files.usableBytes());
+    }
+
+    @Override
+    public boolean isSpaceLow() {
+        return health.isSpaceLow();
+    }
+
+    @Override
+    public boolean isSpaceExhausted() {
+        return health.usableBytes() == 0;
+    }
+
+    @Override
+    public @Nullable IOException failure() {
+        IOException own = writes.failure();
+        return own != null ? own : health.failure();
+    }
+
+    @Override
+    public void setFailureSignal(Runnable signal) {
+        writes.failureSignal = signal;
+    }
+
+    /** The log's lock covers the replica, which can be attached only once. */
+    @Override
+    public void lock(String owner) throws IOException {
+        requireLock();
+    }
+
+    @Override
+    public void requireLock() throws IOException {
+        IOException failure = failure();
+        if (failure != null) {
+            throw new IOException(failure.getMessage(), failure);
+        }
+        if (writes.isClosed()) {
+            throw new IOException("replica " + writes.key + " is closed");
+        }
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        if (!writes.isClosed()) {
+            try (files) {
+                checkpointer.remove(writes);
+            }
+        }
+    }
+}

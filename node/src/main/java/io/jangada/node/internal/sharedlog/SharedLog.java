@@ -1,0 +1,195 @@
+package io.jangada.node.internal.sharedlog;
+
+import io.jangada.node.Part;
+import io.jangada.node.internal.thread.PartRunner;
+import io.jangada.node.internal.thread.WakeSignal;
+import io.jangada.node.storage.Disk;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/**
+ * A redo log below the journals of many groups. A write that a group {@linkplain Disk#submit
+ * submits} is durable once this log has it, and reaches the group's own file at a checkpoint. The
+ * log starts no threads, and any thread may call it.
+ */
+public final class SharedLog implements AutoCloseable {
+
+    private static final long IDLE_NANOS = 10_000_000_000L;
+
+    private final Disk disk;
+    private final LogHealth health;
+    private final SpillFiles spills;
+    private final RedoCheckpointer checkpointer;
+    private final RedoAppender appender;
+    private final List<String> warnings;
+    private final WakeSignal appendSignal = new WakeSignal();
+    private final WakeSignal checkpointSignal = new WakeSignal();
+
+    /** Opens the directory of a replica for the replay, which closes it again. */
+    @FunctionalInterface
+    public interface Directories {
+        Disk open(long replicaKey) throws IOException;
+    }
+
+    /** Runs a part, as {@link PartRunner#start} does. */
+    @FunctionalInterface
+    public interface Starter {
+        void start(String partName, Part part, WakeSignal signal, long idleNanosMax);
+    }
+
+    private SharedLog(
+            Disk disk, CheckpointFile checkpoint, List<String> warnings, LongSupplier nanoTime) {
+        this.disk = disk;
+        this.warnings = List.copyOf(warnings);
+        RedoRing ring = new RedoRing(checkpoint.ringBlocks());
+        health =
+                new LogHealth(
+                        disk,
+                        ring,
+                        nanoTime,
+                        () -> {
+                            appendSignal.run();
+                            checkpointSignal.run();
+                        });
+        spills = new SpillFiles(disk);
+        checkpointer =
+                new RedoCheckpointer(
+                        health, checkpoint, spills, nanoTime, checkpointSignal, appendSignal);
+        appender = new RedoAppender(disk, health, ring, checkpointer, appendSignal);
+    }
+
+    /**
+     * Locks the log's directory, and replays the log into the files of the replicas. A replica
+     * whose files fail does not fail this method, but its {@link #attach}.
+     *
+     * @param disk a directory for the log alone. The log closes it, also if this method throws
+     * @param owner names this start in the lock file, and differs from that of any other process
+     * @param capacityBytes a multiple of 4096 from 32 KiB to 512 MiB. A single write may take half
+     *     of it. The log takes twice as much on disk, and about as much on the heap
+     * @param replicaKeys the replicas that exist; the writes of all others are dropped. A missing
+     *     log is created only if there is none
+     * @throws IOException if the log is in use, missing, or has lost both copies of a block before
+     *     its last batch
+     */
+    public static SharedLog open(
+            Disk disk,
+            String owner,
+            int capacityBytes,
+            Set<Long> replicaKeys,
+            Directories directories,
+            LongSupplier nanoTime)
+            throws IOException {
+        try {
+            RedoRing ring = RedoRing.ofCapacity(capacityBytes);
+            disk.lock(owner);
+            if (replicaKeys.isEmpty() && !disk.list().contains(CheckpointFile.FILE)) {
+                ring.create(disk);
+                CheckpointFile.create(disk, ring.blocks());
+            }
+            for (String file : List.of(CheckpointFile.FILE, RedoRing.FILE)) {
+                if (!disk.list().contains(file)) {
+                    throw RedoRing.refusal(file + " is missing");
+                }
+                disk.force(file);
+            }
+            disk.forceDirectory();
+            CheckpointFile checkpoint = CheckpointFile.read(disk);
+            List<String> warnings = RedoReplay.run(disk, checkpoint, replicaKeys, directories);
+            if (checkpoint.ringBlocks() != ring.blocks()
+                    || disk.size(RedoRing.FILE) != ring.sizeBytes()) {
+                // The smaller ring fits whichever file a crash leaves.
+                checkpoint.setRingBlocks(Math.min(checkpoint.ringBlocks(), ring.blocks()));
+                ring.create(disk);
+                checkpoint.setRingBlocks(ring.blocks());
+            }
+            return new SharedLog(disk, checkpoint, warnings, nanoTime);
+        } catch (IOException | RuntimeException failure) {
+            try (disk) {
+                throw failure;
+            }
+        }
+    }
+
+    /**
+     * Whether the log of a stopped host has writes that the replica's files may lack, as after a
+     * crash. An offline tool must not trust those files then. Only reads {@code disk}.
+     */
+    public static boolean hasUnreplayedWrites(Disk disk, long replicaKey) throws IOException {
+        return new SpillFiles(disk).has(replicaKey)
+                || new RedoScan(disk, CheckpointFile.read(disk)).records.containsKey(replicaKey);
+    }
+
+    /** What {@link #open} found damaged or could not replay, one line each, for the operator. */
+    public List<String> warnings() {
+        return warnings;
+    }
+
+    /**
+     * Starts the parts {@code append} and {@code checkpoint}, which both block. The first calls the
+     * completions, so it must share its thread with the groups' {@code append} and {@code vote}.
+     */
+    public void start(Starter runner) {
+        runner.start("append", appender, appendSignal, IDLE_NANOS);
+        runner.start("checkpoint", checkpointer, checkpointSignal, IDLE_NANOS);
+    }
+
+    /**
+     * Returns the disk for a replica's journal. Closing it closes {@code files} and drops the
+     * writes in flight, without calling their completions. The log then never changes the directory
+     * again, unless the log or the directory had failed. The replica may be attached again.
+     *
+     * @throws IOException if the replica is attached, the log has failed, or {@code files} still
+     *     fail to take the writes that they failed to take earlier. Closes {@code files}
+     */
+    public Disk attach(long replicaKey, Disk files) throws IOException {
+        ReplicaWrites writes = new ReplicaWrites(replicaKey, files);
+        try {
+            health.requireHealthy();
+            checkpointer.add(writes);
+            if (spills.has(replicaKey)) {
+                spills.replay(replicaKey, files);
+                discard(replicaKey);
+            }
+            return new ReplicaDisk(files, writes, health, appender, checkpointer);
+        } catch (IOException failure) {
+            try (files) {
+                checkpointer.remove(writes);
+                throw failure;
+            }
+        }
+    }
+
+    /** Drops what the log keeps for a replica that is closed and durably deleted. */
+    public void discard(long replicaKey) throws IOException {
+        if (spills.has(replicaKey)) {
+            try {
+                spills.delete(replicaKey);
+            } catch (IOException failure) {
+                // A file that comes back after a crash must not find later writes to overwrite.
+                health.fail(failure);
+                throw failure;
+            }
+        }
+    }
+
+    /** Why the log takes no more writes from any group, or null while it does. */
+    public @Nullable IOException failure() {
+        return health.failure();
+    }
+
+    /** Takes a checkpoint unless the log has failed, and unlocks it. Stop the parts first. */
+    @Override
+    public void close() throws IOException {
+        try (disk) {
+            if (health.failure() == null) {
+                checkpointer.checkpointNow();
+                health.fail(new IOException("it is closed"));
+            }
+        }
+    }
+}
