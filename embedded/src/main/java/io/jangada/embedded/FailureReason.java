@@ -29,6 +29,9 @@ public enum FailureReason {
     SESSION_EXPIRED,
     /** The state machine or the cluster version lacks the feature. */
     UNSUPPORTED,
-    /** The request conflicts with the cluster's state, such as the removal of the last voter. */
+    /**
+     * The request conflicts with the cluster's state, such as the removal of the last voter, or its
+     * command does not fit the state machine's codec.
+     */
     INVALID
 }

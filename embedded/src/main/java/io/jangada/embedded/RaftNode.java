@@ -8,8 +8,10 @@ import io.jangada.node.Config;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.Node;
+import io.jangada.node.RaftCodec;
 import io.jangada.node.ReadMode;
 import io.jangada.node.StateMachine;
+import io.jangada.node.TypedStateMachine;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
@@ -72,6 +74,7 @@ public final class RaftNode<R> implements AutoCloseable {
     private final MemberEvents events;
     private final RequestGate gate;
     private final Node<R> node;
+    private final ProposalSubmitter<R> proposals;
     private final Duration requestTimeout;
     private final long electionTimeoutNanos;
     private final MembershipRequests changer;
@@ -97,6 +100,7 @@ public final class RaftNode<R> implements AutoCloseable {
         } catch (UncheckedIOException unbound) {
             throw new IOException(unbound.getMessage(), unbound.getCause());
         }
+        this.proposals = new ProposalSubmitter<>(node, machine);
         this.requestTimeout = settings.requestTimeout();
         this.electionTimeoutNanos = config.core().electionTimeoutMin();
         this.changer = new MembershipRequests(node, host, events, gate, electionTimeoutNanos);
@@ -160,7 +164,16 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     public CompletableFuture<RaftOutcome<R>> propose(Bytes command) {
         Arguments.requireNonNull("command", command);
-        return gate.submitProposal(() -> node.propose(command).thenApply(NodeOutcomes::ofProposal));
+        return gate.submitProposal(() -> proposals.propose(command));
+    }
+
+    /**
+     * Like {@link #propose(Bytes)}, for a command that {@code codec} encodes. It is rejected as
+     * {@link FailureReason#INVALID} if that fails, or if a {@link TypedStateMachine} has a codec of
+     * another name or cannot decode it.
+     */
+    public <C> CompletableFuture<RaftOutcome<R>> propose(RaftCodec<C> codec, C command) {
+        return proposals.encodeAnd(codec, command, this::propose);
     }
 
     /**
@@ -177,10 +190,8 @@ public final class RaftNode<R> implements AutoCloseable {
     public CompletableFuture<RaftOutcome<R>> propose(RequestId id, Bytes command) {
         Arguments.requireNonNull("id", id);
         Arguments.requireNonNull("command", command);
-        return gate.submitProposal(() ->
-                node.propose(id, command)
-                        .thenApply(NodeOutcomes::appliedOrThrow)
-                        .exceptionally(NodeOutcomes::toOutcome));
+        return gate.submitProposal(
+                () -> proposals.attempt(id, command).exceptionally(NodeOutcomes::toOutcome));
     }
 
     /** Like {@link #openSession(Duration)}, with an idle timeout of one hour. */
@@ -208,8 +219,9 @@ public final class RaftNode<R> implements AutoCloseable {
                 () ->
                         node.openSession(idleTimeout)
                                 .thenApply(NodeOutcomes::sessionOf)
-                                .thenApply(
-                                        id -> new RaftSession<>(node, gate, id, proposalTimeout)));
+                                .thenApply(id ->
+                                        new RaftSession<>(
+                                                node, proposals, gate, id, proposalTimeout)));
     }
 
     /** Ends a session that any member has opened. Closing an unknown session succeeds. */

@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.node.Node;
+import io.jangada.node.RaftCodec;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.RequestTracker;
 import io.jangada.node.session.SessionId;
@@ -23,13 +24,20 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class RaftSession<R> implements AutoCloseable {
     private final Node<R> node;
+    private final ProposalSubmitter<R> proposals;
     private final RequestGate gate;
     private final RequestTracker requests;
     private final Duration defaultTimeout;
     private volatile boolean closed;
 
-    RaftSession(Node<R> node, RequestGate gate, SessionId id, Duration defaultTimeout) {
+    RaftSession(
+            Node<R> node,
+            ProposalSubmitter<R> proposals,
+            RequestGate gate,
+            SessionId id,
+            Duration defaultTimeout) {
         this.node = node;
+        this.proposals = proposals;
         this.gate = gate;
         this.requests = new RequestTracker(id);
         this.defaultTimeout = defaultTimeout;
@@ -59,6 +67,13 @@ public final class RaftSession<R> implements AutoCloseable {
         return gate.submitProposal(() -> start(command, timeout));
     }
 
+    /**
+     * Like {@link #propose(Bytes)}, with a codec as in {@link RaftNode#propose(RaftCodec, Object)}.
+     */
+    public <C> CompletableFuture<RaftOutcome<R>> propose(RaftCodec<C> codec, C command) {
+        return proposals.encodeAnd(codec, command, this::propose);
+    }
+
     private CompletableFuture<RaftOutcome<R>> start(Bytes command, Duration timeout) {
         if (closed) {
             return rejected(FailureReason.SESSION_EXPIRED, "the session was closed");
@@ -76,8 +91,7 @@ public final class RaftSession<R> implements AutoCloseable {
                         gate,
                         loop -> {
                             loop.beginWrite();
-                            return node.propose(id, command)
-                                    .thenApply(NodeOutcomes::appliedOrThrow);
+                            return proposals.attempt(id, command);
                         });
         return attempts.exceptionally(NodeOutcomes::toOutcome)
                 .whenComplete((outcome, failure) -> requests.complete(id));

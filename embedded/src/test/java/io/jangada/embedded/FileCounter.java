@@ -3,6 +3,8 @@ package io.jangada.embedded;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
+import io.jangada.node.RaftCodec;
+import io.jangada.node.TypedStateMachine;
 import io.jangada.node.storage.DurableText;
 import io.jangada.raft.Bytes;
 
@@ -12,7 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Adds up decimal commands, and stores the sum with its position in a file at each flush. */
-final class FileCounter implements DurableStateMachine<Long> {
+final class FileCounter implements DurableStateMachine<Long>, TypedStateMachine<Long, Long> {
+    static final RaftCodec<Long> COMMANDS =
+            RaftCodec.ofText("decimal", String::valueOf, Long::valueOf);
+
     private final Path file;
     private long sum;
     private Position committed = Position.NONE;
@@ -46,9 +51,14 @@ final class FileCounter implements DurableStateMachine<Long> {
     }
 
     @Override
-    public Long apply(long index, Bytes command) {
+    public RaftCodec<Long> commandCodec() {
+        return COMMANDS;
+    }
+
+    @Override
+    public Long apply(long index, Long amount) {
         commands = commands() + 1;
-        return sum += Long.parseLong(command.text());
+        return sum += amount;
     }
 
     int commands() {

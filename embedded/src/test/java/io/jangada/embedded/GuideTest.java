@@ -1,19 +1,22 @@
 package io.jangada.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.jangada.embedded.RaftOutcome.Applied;
 import io.jangada.embedded.RaftOutcome.Rejected;
 import io.jangada.embedded.RaftOutcome.Unknown;
+import io.jangada.node.RaftCodec;
 import io.jangada.node.StreamingStateMachine;
-import io.jangada.node.session.ResultCodec;
-import io.jangada.raft.Bytes;
+import io.jangada.node.TypedStateMachine;
 import io.jangada.testing.Await;
 import io.jangada.tls.Authority;
 
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,7 +25,6 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,12 +43,19 @@ class GuideTest extends ClusterTestBase {
     private final List<RaftNode<Long>> started = new ArrayList<>();
     private final List<Counter> counters = new ArrayList<>();
 
-    static final class Counter implements StreamingStateMachine<Long> {
+    static final class Counter
+            implements TypedStateMachine<Long, Long>, StreamingStateMachine<Long> {
+        static final RaftCodec<Long> COMMANDS = RaftCodec.ofLong();
         long sum;
 
         @Override
-        public Long apply(long index, Bytes command) {
-            return sum += command.buffer().getLong();
+        public RaftCodec<Long> commandCodec() {
+            return COMMANDS;
+        }
+
+        @Override
+        public Long apply(long index, Long amount) {
+            return sum += amount;
         }
 
         @Override
@@ -60,8 +69,8 @@ class GuideTest extends ClusterTestBase {
         }
 
         @Override
-        public ResultCodec<Long> resultCodec() {
-            return ResultCodec.ofLong(); // optional: turns sessions on
+        public RaftCodec<Long> resultCodec() {
+            return RaftCodec.ofLong(); // optional: turns sessions on
         }
     }
 
@@ -117,18 +126,18 @@ class GuideTest extends ClusterTestBase {
                         node.close();
                     }
                 });
-        Bytes command = Bytes.owned(ByteBuffer.allocate(8).putLong(5).array());
-        switch (node.propose(command).join()) {
+        switch (node.propose(Counter.COMMANDS, 5L).join()) {
             case Applied<Long> applied -> log("the sum is " + applied.result());
             case Rejected<Long> rejected -> log("certainly not applied: " + rejected.message());
             case Unknown<Long> unknown -> log("may have been applied: " + unknown.message());
         }
         try (RaftSession<Long> session = node.openSession().join()) {
-            log("the sum is " + session.propose(command).join().orElseThrow());
+            log("the sum is " + session.propose(Counter.COMMANDS, 5L).join().orElseThrow());
         }
         Membership members = node.addMember(4, d).join(); // on any existing member
         assertThat(members.voters()).containsExactly(1L, 2L, 3L, 4L);
-        RaftOutcome<Long> outcome = node.propose(command).join(); // applied, rejected or unknown
+        RaftOutcome<Long> outcome =
+                node.propose(Counter.COMMANDS, 5L).join(); // applied, rejected or unknown
         long sum = node.read(() -> counter.sum).join(); // linearizable, and without locks
         assertThat(outcome.orElseThrow()).isEqualTo(15);
         assertThat(sum).isEqualTo(15);
@@ -167,6 +176,25 @@ class GuideTest extends ClusterTestBase {
         } finally {
             started.forEach(node -> node.node().close());
             started.forEach(RaftNode::close);
+        }
+    }
+
+    @Test
+    void testClusterExampleRuns(@TempDir Path directory) throws IOException {
+        try (var cluster = RaftTestCluster.start(directory, 3, Counter::new)) {
+            long first = cluster.awaitLeader().id();
+            cluster.partition(first);
+            RaftNode<Long> second = cluster.awaitLeader();
+            assertNotEquals(first, second.id());
+            second.propose(Counter.COMMANDS, 5L).join().orElseThrow();
+
+            cluster.heal();
+            cluster.stop(second.id());
+            RaftNode<Long> third = cluster.awaitLeader();
+            Counter counter = cluster.machine(third.id());
+            assertEquals(5, third.read(() -> counter.sum).join());
+
+            cluster.restart(second.id()).awaitReady().join();
         }
     }
 

@@ -93,6 +93,7 @@ public final class Node<R> implements AutoCloseable {
 
     private final Config config;
     private final Member<R> member;
+    private final @Nullable RaftCodec<?> commandCodec;
     private final Transport transport;
     private final PartRunner threads;
     private final AsyncLogger log;
@@ -117,6 +118,11 @@ public final class Node<R> implements AutoCloseable {
             VersionSupport versions) {
         this.config = config;
         this.transport = transport;
+        this.commandCodec =
+                machine instanceof TypedStateMachine<?, ?> typed
+                        ? Objects.requireNonNull(
+                                typed.commandCodec(), "commandCodec() returned null")
+                        : null;
         WakeSignal logSignal = new WakeSignal();
         this.log = new AsyncLogger(LOG::log, logSignal);
         RaftEventLogger events = new RaftEventLogger(config.self(), new MemberNames(names), log);
@@ -373,9 +379,18 @@ public final class Node<R> implements AutoCloseable {
      * commands, wait for the result of the first.
      *
      * @param command at most {@link Config#commandBytesMax()} bytes
+     * @throws IllegalArgumentException if a {@link TypedStateMachine} cannot decode the command
      */
     public CompletableFuture<Outcome<R>> propose(Bytes command) {
-        return watchdog.cover(member.propose(command));
+        return watchdog.cover(member.propose(requireDecodable(command)));
+    }
+
+    /** An oversized command is refused later, without being parsed. */
+    private Bytes requireDecodable(Bytes command) {
+        if (commandCodec != null && command.size() <= config.commandBytesMax()) {
+            Object unused = commandCodec.decode(command);
+        }
+        return command;
     }
 
     /**
@@ -405,7 +420,7 @@ public final class Node<R> implements AutoCloseable {
      * @param command the same bytes in every attempt, at most {@link Config#commandBytesMax()}
      */
     public CompletableFuture<SessionOutcome<R>> propose(RequestId id, Bytes command) {
-        return watchdog.cover(member.propose(id, command));
+        return watchdog.cover(member.propose(id, requireDecodable(command)));
     }
 
     /**
@@ -417,7 +432,7 @@ public final class Node<R> implements AutoCloseable {
      */
     public CompletableFuture<SessionOutcome<R>> propose(
             RequestId id, Bytes command, Bytes identity) {
-        return watchdog.cover(member.propose(id, command, identity));
+        return watchdog.cover(member.propose(id, requireDecodable(command), identity));
     }
 
     /**

@@ -1,0 +1,114 @@
+package io.jangada.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.jangada.node.RaftCodec;
+import io.jangada.node.TypedStateMachine;
+import io.jangada.node.session.RequestId;
+import io.jangada.node.session.RequestTracker;
+import io.jangada.raft.Bytes;
+import io.jangada.testing.Await;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+
+class TypedCommandsTest {
+    private static final RaftCodec<Long> LONG = RaftCodec.ofLong();
+    private static final Bytes GARBAGE = Bytes.utf8("abc");
+
+    @TempDir Path directory;
+
+    @Test
+    void rejectsBadCommandsOnEveryPathAndKeepsRunning() throws IOException {
+        try (var cluster = RaftTestCluster.start(directory, 1, GuideTest.Counter::new)) {
+            RaftNode<Long> node = cluster.node(1);
+            RaftSession<Long> session = node.openSession().join();
+            RequestId id = Objects.requireNonNull(new RequestTracker(session.id()).tryBegin());
+            String undecodable = "the codec \"long\" cannot decode 3 bytes";
+            String wrong = "has the codec \"string\", but the state machine has \"long\"";
+            RaftCodec<Long> broken =
+                    RaftCodec.of("long", size -> new byte[size.intValue()], _ -> 0L);
+
+            assertInvalid(node.propose(GARBAGE), undecodable);
+            assertInvalid(node.propose(id, GARBAGE), undecodable);
+            assertInvalid(session.propose(GARBAGE), undecodable);
+            assertInvalid(node.propose(broken, 3L), undecodable);
+            assertInvalid(node.propose(broken, -1L), "cannot encode a java.lang.Long");
+            assertInvalid(node.propose(RaftCodec.ofString(), "8 bytes!"), wrong);
+            assertInvalid(session.propose(RaftCodec.ofString(), "8 bytes!"), wrong);
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> node.node().propose(id, GARBAGE, Bytes.EMPTY).join())
+                    .withMessageContaining(undecodable);
+
+            assertThat(session.propose(LONG, 5L).join().orElseThrow()).isEqualTo(5);
+            assertThat(node.propose(RaftCodec.ofBytes(), LONG.encode(1L)).join().orElseThrow())
+                    .isEqualTo(6);
+        }
+    }
+
+    @Test
+    void durableMachineIsTypedToo() throws IOException {
+        try (var cluster =
+                RaftTestCluster.start(
+                        directory, 1, () -> new FileCounter(directory.resolve("sum")))) {
+            assertInvalid(cluster.node(1).propose(GARBAGE), "\"decimal\" cannot decode");
+            cluster.node(1).propose(FileCounter.COMMANDS, 5L).join().orElseThrow();
+
+            cluster.restart(1);
+
+            assertThat(cluster.awaitLeader().read(cluster.machine(1)::sum).join()).isEqualTo(5);
+            assertThat(cluster.machine(1).commands()).isZero();
+        }
+    }
+
+    private static final class Sum implements TypedStateMachine<Long, Long> {
+        private final RaftCodec<Long> codec;
+        private long sum;
+
+        Sum(RaftCodec<Long> codec) {
+            this.codec = codec;
+        }
+
+        @Override
+        public RaftCodec<Long> commandCodec() {
+            return codec;
+        }
+
+        @Override
+        public Long apply(long index, Long amount) {
+            return sum += amount;
+        }
+    }
+
+    @Test
+    void neverSkipsACommittedCommandThatItCannotDecode() throws IOException {
+        AtomicReference<RaftCodec<Long>> codec = new AtomicReference<>(LONG);
+        try (var cluster =
+                RaftTestCluster.start(
+                        directory, 1, () -> new Sum(Objects.requireNonNull(codec.get())))) {
+            cluster.node(1).propose(LONG, 5L).join().orElseThrow();
+
+            codec.set(FileCounter.COMMANDS);
+            RaftNode<Long> wrong = cluster.restart(1);
+            Await.until("the member stops", () -> wrong.status().stopReason().isPresent());
+            assertThat(wrong.status().stopReason().orElseThrow())
+                    .contains("start this member with a codec that reads it");
+
+            codec.set(LONG);
+            cluster.restart(1);
+            assertThat(cluster.awaitLeader().propose(LONG, 1L).join().orElseThrow()).isEqualTo(6);
+        }
+    }
+
+    private static void assertInvalid(CompletableFuture<RaftOutcome<Long>> proposal, String text) {
+        ClusterTestBase.assertRejected(proposal.join(), FailureReason.INVALID);
+        assertThat(proposal.join().toString()).contains(text);
+    }
+}
