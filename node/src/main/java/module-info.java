@@ -8,6 +8,8 @@ module io.jangada.node {
     exports io.jangada.node.boot;
     exports io.jangada.node.session;
     exports io.jangada.node.storage;
+    exports io.jangada.node.internal.budget to
+            io.jangada.embedded;
     exports io.jangada.node.internal.thread to
             io.jangada.embedded;
     exports io.jangada.node.internal.sharedlog to

@@ -6,6 +6,7 @@ import io.jangada.node.internal.apply.IndexWaiters;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.QueryRunner;
 import io.jangada.node.internal.apply.SnapshotGuard;
+import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.driver.CatchUpWorker;
 import io.jangada.node.internal.driver.CommitHint;
@@ -25,6 +26,7 @@ import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.node.internal.session.SessionReply;
 import io.jangada.node.internal.snapshot.SnapshotExporter;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
+import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.session.RequestId;
@@ -89,6 +91,9 @@ public final class Member<R> {
 
     /** A longer timeout is shortened to this, so that its deadline cannot overflow. */
     private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
+
+    /** How long a member applies commands, or runs queries, before it yields a shared thread. */
+    private static final long SHARED_TURN_NANOS = 5_000_000;
 
     // Node adds the parts that need real threads to these two.
     final MemberContext<R> context;
@@ -195,6 +200,10 @@ public final class Member<R> {
             VersionSupport versions,
             boolean shortcuts) {
         NodeState state = new NodeState(versions, config.snapshots());
+        MemberBudget budget =
+                new MemberBudget(clock instanceof PartScheduler shared ? shared.budget() : null);
+        long turnNanos =
+                budget.isShared() ? Math.min(config.tick(), SHARED_TURN_NANOS) : config.tick();
         this.config = config;
         this.clock = clock;
         this.wakes = wakes;
@@ -204,9 +213,12 @@ public final class Member<R> {
                         config.framesMax(),
                         config.frameBytesMax(),
                         config.core().electionTimeoutMin() / 1_000_000,
-                        wakes.driver());
+                        wakes.driver(),
+                        budget.unwritten);
         inbox.publishVersions(versions, state::clusterVersion);
-        this.proposals = new PendingProposals<>(config.proposalsMax(), config.proposalBytesMax());
+        this.proposals =
+                new PendingProposals<>(
+                        config.proposalsMax(), config.proposalBytesMax(), budget.proposals);
         this.reads = new PendingReads(config.readsMax());
         long boot = chance.bits();
         SnapshotGuard snapshotGuard = new SnapshotGuard(inbox, wakes.snapshot());
@@ -221,18 +233,19 @@ public final class Member<R> {
                         snapshotGuard,
                         state,
                         clock,
-                        config.tick(),
+                        turnNanos,
                         wakes.apply());
-        this.queries = new QueryRunner(applier, config.readsMax(), clock, config.tick());
+        this.queries = new QueryRunner(applier, config.readsMax(), clock, turnNanos);
         this.indexWaiters = new IndexWaiters(applier, config.readsMax());
         LatencyReporter latencies = new LatencyReporter(clock);
-        journal.start(new JournalEvents(inbox, latencies, wakes.disk()), clock::now);
+        journal.start(new JournalEvents(inbox, latencies, wakes.disk(), budget), clock::now);
         SnapshotExporter exporter =
                 machine instanceof DurableStateMachine
                         ? new SnapshotExporter(
                                 journal.disk(),
                                 journal.snapshots().chunkBytes(),
                                 config.snapshots().bytesPerSecond(),
+                                budget.newSnapshotShare(),
                                 inbox,
                                 wakes.snapshot())
                         : null;
@@ -244,7 +257,8 @@ public final class Member<R> {
                         clock,
                         inbox,
                         wakes.snapshot(),
-                        exporter);
+                        exporter,
+                        budget);
         if (machine instanceof DurableStateMachine<R> durable
                 && applier.stored().index() == 0
                 && durable.canImport(ClusterVersion.LATEST)) {
@@ -267,6 +281,7 @@ public final class Member<R> {
                         applier,
                         snapshotWorker,
                         stop,
+                        budget,
                         new DriverLog());
         this.driver =
                 new Driver<>(
@@ -285,8 +300,10 @@ public final class Member<R> {
                         driver,
                         startupGate,
                         new CommitHint(journal.disk(), storage.identity()),
-                        () -> read(ReadMode.READ_INDEX));
+                        () -> read(ReadMode.READ_INDEX),
+                        budget.isShared());
         this.sessions = new SessionProposer<>(this, applier.entries().sessions().hasCodec());
+        budget.open();
     }
 
     private static <R> StateMachine<R> adapt(

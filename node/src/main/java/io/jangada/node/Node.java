@@ -6,7 +6,6 @@ import io.jangada.node.internal.log.MemberNames;
 import io.jangada.node.internal.log.RaftEventLogger;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.queue.RequestWatchdog;
-import io.jangada.node.internal.thread.EventLoopRunner;
 import io.jangada.node.internal.thread.HandOver;
 import io.jangada.node.internal.thread.PartRunner;
 import io.jangada.node.internal.thread.PartScheduler;
@@ -147,6 +146,7 @@ public final class Node<R> implements AutoCloseable {
                         new Member.Instruments(Probes.NONE, events),
                         versions);
         member.context.log().setWriter(log);
+        long idleNanos = member.context.budget().isShared() ? Long.MAX_VALUE : UNTIMED_IDLE_NANOS;
         PartScheduler scheduler = clock instanceof PartScheduler given ? given : clock::now;
         this.threads =
                 scheduler.newRunner(config.self().toString(), member::fail, transport.eventLoop());
@@ -155,20 +155,20 @@ public final class Node<R> implements AutoCloseable {
                         lane.name().toLowerCase(Locale.ROOT),
                         member.disk(lane),
                         signal,
-                        UNTIMED_IDLE_NANOS));
+                        idleNanos));
         if (config.blackBoxBytes() > 0) {
             WakeSignal box = new WakeSignal();
-            threads.start("box", member.driver.recorder().paced(box), box, UNTIMED_IDLE_NANOS);
+            threads.start("box", member.driver.recorder().paced(box), box, idleNanos);
         }
         WakeSignal catchUp = new WakeSignal();
-        threads.start("catchup", member.catchUpWorker(catchUp), catchUp, UNTIMED_IDLE_NANOS);
-        threads.start("log", log, logSignal, UNTIMED_IDLE_NANOS);
-        threads.start("apply", member.applier(), apply, UNTIMED_IDLE_NANOS);
+        threads.start("catchup", member.catchUpWorker(catchUp), catchUp, idleNanos);
+        threads.start("log", log, logSignal, idleNanos);
+        threads.start("apply", member.applier(), apply, idleNanos);
         var stalls =
                 new ApplyStallLogger(
                         config.self(), new MemberNames(names), threads.stackOf("apply"), log);
         member.driver.applyMonitor().setListener(stalls);
-        threads.start("snapshot", member.snapshotWorker(), snapshot, UNTIMED_IDLE_NANOS);
+        threads.start("snapshot", member.snapshotWorker(), snapshot, idleNanos);
         // Wake the append thread only at the end of the driver's turn. Otherwise it would fsync the
         // turn's first append alone, costing two fsyncs, acknowledgements and commits for one
         // batch.
@@ -185,13 +185,13 @@ public final class Node<R> implements AutoCloseable {
         threads.setFailureSignal(watchdog::alert);
         Part raft = beforeEachTurn(member.context.applier()::wakeForMaintenance, member.driver());
         threads.startNonBlocking(
-                "raft", append.deferDuring(watchdog.watch(raft)), driver, UNTIMED_IDLE_NANOS);
+                "raft", append.deferDuring(watchdog.watch(raft)), driver, idleNanos);
         this.watchdogThread = scheduler.newRunner(config.self().toString(), member::fail, null);
         watchdogThread.start(
                 "watchdog",
                 beforeEachTurn(this::reportFailures, watchdog),
                 watchdogSignal,
-                UNTIMED_IDLE_NANOS);
+                idleNanos);
     }
 
     private void reportFailures() {
@@ -845,7 +845,7 @@ public final class Node<R> implements AutoCloseable {
         }
         Thread caller = Thread.currentThread();
         FutureTask<Boolean> transportClosing = new FutureTask<>(transport::close, true);
-        if (threads instanceof EventLoopRunner runner && runner.isInTurn()) {
+        if (threads.isInTurn()) {
             transportClosing.run(); // On another thread, the transport would wait for this loop.
         }
         threads.runShutdown(() -> shutDown(caller, transportClosing), timeoutNanos);

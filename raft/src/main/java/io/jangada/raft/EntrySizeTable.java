@@ -9,7 +9,7 @@ import java.util.Arrays;
  * millions of entries grows without copying and compaction frees memory.
  */
 final class EntrySizeTable {
-    private static final int CHUNK_BITS = 12;
+    private static final int CHUNK_BITS = 8;
     private static final int CHUNK_SIZE = 1 << CHUNK_BITS;
 
     private int[] @Nullable [] chunks = new int[4][];

@@ -72,6 +72,7 @@ public final class Journal implements AutoCloseable {
         Check.that(lanes == null, "the journal was already started");
         WalContext wal =
                 new WalContext(disk, limits, opened, listener, nanoTime, new AtomicBoolean());
+        entryCache.setAccount(wal.budget().cached);
         snapshots = new Snapshots(wal);
         lanes = new WalLanes(wal);
         listener.due(Lane.PREPARE);
@@ -317,9 +318,12 @@ public final class Journal implements AutoCloseable {
         return limits.queueBytesMax();
     }
 
-    /** Whether more than {@link Limits#queueBytesMax} bytes are queued for writing. */
+    /**
+     * Whether more than {@link Limits#queueBytesMax} bytes are queued for writing, or more than the
+     * member's share on a host with many groups.
+     */
     public boolean full() {
-        return queuedBytes() > limits.queueBytesMax();
+        return lanes().appender.isFull();
     }
 
     /** The bytes queued for writing, including a record header for each entry. */

@@ -11,6 +11,8 @@ import io.jangada.node.Stop;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.session.ResultCodec;
@@ -103,7 +105,18 @@ public final class VirtualCluster {
             counter.codec = codec;
             disk.reopen(() -> now);
             Opening.Recovered storage = recover(disk, id, machine);
-            Clock clock = () -> readClock(id);
+            Clock clock =
+                    new PartScheduler() {
+                        @Override
+                        public long now() {
+                            return readClock(id);
+                        }
+
+                        @Override
+                        public @Nullable HostBudget budget() {
+                            return budgets.get(id);
+                        }
+                    };
             this.guard = guarded ? openGuard(storage) : null;
             this.member =
                     new Member<>(
@@ -327,6 +340,9 @@ public final class VirtualCluster {
 
     /** The result codec of members that start from now on. */
     public @Nullable ResultCodec<Long> codec;
+
+    /** The hosts' budgets for members that start from now on. An absent member shares nothing. */
+    public final TreeMap<ServerId, HostBudget> budgets = new TreeMap<>();
 
     /** Leadership priorities; 0 for an absent member. */
     public final TreeMap<ServerId, Integer> priorities = new TreeMap<>();

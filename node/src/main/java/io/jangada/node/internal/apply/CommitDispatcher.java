@@ -1,6 +1,7 @@
 package io.jangada.node.internal.apply;
 
 import io.jangada.node.Config;
+import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.protocol.DamagedEntries;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.FetchedToApply;
@@ -25,6 +26,7 @@ public final class CommitDispatcher<R> {
     private final Applier<R> applier;
     private final DriverInbox inbox;
     private final Config config;
+    private final MemoryShare account;
     private final LongUnaryOperator termAt;
     private volatile long commitIndex;
     private long dispatchedIndex;
@@ -53,6 +55,7 @@ public final class CommitDispatcher<R> {
             Applier<R> applier,
             DriverInbox inbox,
             Config config,
+            MemoryShare account,
             LongUnaryOperator termAt,
             DamagedEntries damaged,
             long index) {
@@ -64,6 +67,7 @@ public final class CommitDispatcher<R> {
         this.applier = applier;
         this.inbox = inbox;
         this.config = config;
+        this.account = account;
     }
 
     public void commit(long index) {
@@ -110,6 +114,7 @@ public final class CommitDispatcher<R> {
 
     public void onApplied(long bytes) {
         unappliedBytes -= bytes;
+        account.release(bytes);
     }
 
     /**
@@ -122,7 +127,8 @@ public final class CommitDispatcher<R> {
                 && !paused
                 && !held
                 && dispatchedIndex < commitIndex
-                && unappliedBytes < config.applyBytesMax()) {
+                && unappliedBytes < config.applyBytesMax()
+                && account.roomBytes() > 0) {
             long first = dispatchedIndex + 1;
             long known = first <= durableIndex ? Math.min(commitIndex, durableIndex) : commitIndex;
             long last = Math.min(known, dispatchedIndex + BATCH_ENTRIES_MAX);
@@ -140,15 +146,20 @@ public final class CommitDispatcher<R> {
         journal.releaseCached(Math.min(dispatchedIndex, replicatedIndex));
     }
 
+    private long batchBytesMax() {
+        return Math.clamp(account.roomBytes(), 1, BATCH_BYTES_MAX);
+    }
+
     public boolean holdsEntriesBack() {
         return dispatchedIndex < commitIndex;
     }
 
     /** The applier's queue keeps entries after the cache has evicted them. */
-    private static List<Payload> firstBatchOf(List<Payload> payloads) {
+    private List<Payload> firstBatchOf(List<Payload> payloads) {
+        long bytesMax = batchBytesMax();
         long bytes = 0;
         for (int count = 0; count < payloads.size(); count++) {
-            if (bytes >= BATCH_BYTES_MAX) {
+            if (bytes >= bytesMax) {
                 return List.copyOf(payloads.subList(0, count));
             }
             bytes += payloads.get(count).size();
@@ -166,7 +177,7 @@ public final class CommitDispatcher<R> {
                 journal.fetch(
                         first,
                         last,
-                        Math.min(BATCH_BYTES_MAX, config.applyBytesMax()),
+                        Math.min(batchBytesMax(), config.applyBytesMax()),
                         (read, found) ->
                                 inbox.report(new FetchedToApply(before, first, read, found)));
         return fetching;
@@ -202,9 +213,12 @@ public final class CommitDispatcher<R> {
                 first == dispatchedIndex + 1,
                 "entries were passed to the applier out of order or twice");
         dispatchedIndex += payloads.size();
+        long bytes = 0;
         for (Payload payload : payloads) {
-            unappliedBytes += payload.size();
+            bytes += payload.size();
         }
+        unappliedBytes += bytes;
+        account.charge(bytes);
         applier.apply(first, payloads, termAt);
     }
 

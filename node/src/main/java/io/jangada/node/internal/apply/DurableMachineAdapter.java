@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Presents a {@link DurableStateMachine} to the {@link Applier} as a machine that starts empty.
@@ -31,6 +32,9 @@ import java.util.function.LongUnaryOperator;
 public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineAdapter<R> {
     private final DurableStateMachine<R> machine;
     private final NodeState state;
+
+    /** False if a turn of an idle apply thread would reach only default methods. */
+    private final boolean hasBackgroundWork;
 
     /** The position of the machine's state at the start. */
     private volatile Position stored;
@@ -49,6 +53,9 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
 
     public DurableMachineAdapter(DurableStateMachine<R> machine, Position stored, NodeState state) {
         this.machine = machine;
+        this.hasBackgroundWork =
+                Stream.of("needsMaintenance", "maintain", "damage", "patcher", "isDurable")
+                        .anyMatch(method -> MachineAdapter.overrides(machine, method));
         this.stored = stored;
         this.state = state;
         this.durable = stored.index() > 0;
@@ -244,7 +251,7 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
 
     @Override
     public boolean needsMaintenance() {
-        return machine.needsMaintenance();
+        return hasBackgroundWork && machine.needsMaintenance();
     }
 
     @Override

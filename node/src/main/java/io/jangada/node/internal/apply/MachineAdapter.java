@@ -24,16 +24,17 @@ sealed interface MachineAdapter<R> permits MachineAdapter.InMemory, DurableMachi
     record InMemory<R>(StateMachine<R> target, boolean needsMaintenance)
             implements MachineAdapter<R> {
         InMemory(StateMachine<R> target) {
-            this(target, overridesMaintain(target));
+            this(target, overrides(target, "maintain"));
         }
+    }
 
-        private static boolean overridesMaintain(StateMachine<?> machine) {
-            try {
-                return machine.getClass().getMethod("maintain").getDeclaringClass()
-                        != StateMachine.class;
-            } catch (NoSuchMethodException | LinkageError unknown) {
-                return true; // Another method may name a class that is absent.
-            }
+    /** Whether {@code machine} has its own version of a default method without parameters. */
+    static boolean overrides(StateMachine<?> machine, String method) {
+        try {
+            Class<?> owner = machine.getClass().getMethod(method).getDeclaringClass();
+            return owner != StateMachine.class && owner != DurableStateMachine.class;
+        } catch (NoSuchMethodException | LinkageError unknown) {
+            return true; // Another method may name a class that is absent.
         }
     }
 

@@ -5,6 +5,7 @@ import io.jangada.node.Config;
 import io.jangada.node.Stop;
 import io.jangada.node.Transport;
 import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.protocol.ProtocolSettings;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverLog;
@@ -34,6 +35,7 @@ public record MemberContext<R>(
         Applier<R> applier,
         SnapshotWorker snapshotWorker,
         Stop stop,
+        MemberBudget budget,
         DriverLog log) {
     public long electionTimeoutNanos() {
         return config.core().electionTimeoutMin();

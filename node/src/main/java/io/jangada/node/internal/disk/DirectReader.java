@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 
 /** Reads files with {@code O_DIRECT}, which bypasses the page cache. Thread-safe. */
 public final class DirectReader {
@@ -19,7 +21,10 @@ public final class DirectReader {
     private static final int BUFFER_BYTES = 256 << 10;
     private static final @Nullable OpenOption DIRECT = findDirectOption();
 
-    private @Nullable ByteBuffer buffer;
+    /**
+     * Shared by all directories of the process: one for each read that has run at the same time.
+     */
+    private static final Queue<ByteBuffer> SPARE_BUFFERS = new ArrayBlockingQueue<>(16);
 
     /** The option is in the module jdk.unsupported, which an application's runtime may lack. */
     private static @Nullable OpenOption findDirectOption() {
@@ -35,11 +40,12 @@ public final class DirectReader {
      * Like {@link Disk#read}, but returns -1 if the JDK or the file system lacks direct I/O, or the
      * thread is interrupted.
      */
-    public synchronized int read(Path file, long position, ByteBuffer target) throws IOException {
+    public int read(Path file, long position, ByteBuffer target) throws IOException {
         FileChannel channel = open(file);
         if (channel == null) {
             return -1;
         }
+        ByteBuffer buffer = SPARE_BUFFERS.poll();
         if (buffer == null) {
             buffer = ByteBuffer.allocateDirect(BUFFER_BYTES + ALIGNMENT).alignedSlice(ALIGNMENT);
         }
@@ -70,6 +76,8 @@ public final class DirectReader {
                 return -1;
             }
             throw failure;
+        } finally {
+            SPARE_BUFFERS.offer(buffer);
         }
     }
 

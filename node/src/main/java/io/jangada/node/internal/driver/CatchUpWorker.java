@@ -15,6 +15,10 @@ public final class CatchUpWorker implements Part {
     /** The pause between two turns that have work. A killed member's hint is about this old. */
     private static final long PAUSE_NANOS = 10_000_000;
 
+    /** The same for one of many members. Until it has caught up, a commit ends the pause. */
+    private static final long SHARED_PAUSE_NANOS = 500_000_000;
+
+    private final boolean sharesHost;
     private final Driver<?> driver;
     private final LocalStateLoader localState;
     private final StartupGate startup;
@@ -33,7 +37,9 @@ public final class CatchUpWorker implements Part {
             Driver<?> driver,
             StartupGate startup,
             CommitHint hint,
-            Supplier<CompletableFuture<?>> read) {
+            Supplier<CompletableFuture<?>> read,
+            boolean sharesHost) {
+        this.sharesHost = sharesHost;
         this.driver = driver;
         this.localState = driver.published().localState();
         this.startup = startup;
@@ -53,6 +59,9 @@ public final class CatchUpWorker implements Part {
         if (!started) {
             started = true;
             localState.onHintRead(hint.read());
+            if (sharesHost) {
+                localState.wakeOnCommit(wake);
+            }
         }
         if (driver.isStopped()) {
             idle = true;
@@ -84,6 +93,8 @@ public final class CatchUpWorker implements Part {
 
     @Override
     public long patience(long usualNanos) {
-        return idle ? usualNanos : Math.min(usualNanos, PAUSE_NANOS);
+        return idle
+                ? usualNanos
+                : Math.min(usualNanos, sharesHost ? SHARED_PAUSE_NANOS : PAUSE_NANOS);
     }
 }

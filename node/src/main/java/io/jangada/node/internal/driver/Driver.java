@@ -142,6 +142,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                         member.applier(),
                         member.inbox(),
                         config,
+                        member.budget().unapplied,
                         raft::term,
                         protocol.damaged(),
                         start.snapshot().lastIncludedIndex());
@@ -603,6 +604,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         snapshots.saver().discardDeferred();
         DriverInbox.failRequests(member.inbox().drain());
         requestQueues.forEach(DeadlineQueue::stop);
+        member.budget().close();
         published.listeners().stop();
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.driver;
 
+import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Lane;
@@ -8,8 +9,9 @@ import io.jangada.raft.HardState;
 import java.util.function.Consumer;
 
 /** Forwards the WAL's callbacks to the driver's inbox. */
-public record JournalEvents(DriverInbox inbox, LatencyReporter latencies, Consumer<Lane> wakeDisk)
-        implements Journal.Listener {
+public record JournalEvents(
+        DriverInbox inbox, LatencyReporter latencies, Consumer<Lane> wakeDisk, MemberBudget budget)
+        implements Journal.Listener, MemberBudget.Carrier {
     @Override
     public void persisted(long write) {
         inbox.report(new DriverInbox.EntriesPersisted(write));

@@ -3,8 +3,8 @@ package io.jangada.node.internal.log;
 import io.jangada.node.Part;
 
 import java.lang.System.Logger.Level;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 public final class AsyncLogger implements Part, Executor {
     static final int LINES_MAX = 1024;
 
-    private final ArrayBlockingQueue<Runnable> lines = new ArrayBlockingQueue<>(LINES_MAX);
+    private final LinkedBlockingQueue<Runnable> lines = new LinkedBlockingQueue<>(LINES_MAX);
     private final AtomicLong dropped = new AtomicLong();
     private final BiConsumer<Level, String> logger;
     private final Runnable wake;

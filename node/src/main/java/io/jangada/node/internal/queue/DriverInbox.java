@@ -8,6 +8,7 @@ import io.jangada.node.Reason;
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
@@ -170,6 +171,7 @@ public final class DriverInbox implements Transport.Receiver {
     private final long frameBytesMax;
     private final long electionTimeoutMillis;
     private final Runnable wake;
+    private final MemoryShare account;
     private ArrayList<Event> urgent = new ArrayList<>();
     private final PayloadQueue appends = new PayloadQueue();
     private final PayloadQueue chunks = new PayloadQueue();
@@ -187,7 +189,12 @@ public final class DriverInbox implements Transport.Receiver {
 
     /** {@code wake} runs after an event was added. */
     public DriverInbox(
-            int framesMax, long frameBytesMax, long electionTimeoutMillis, Runnable wake) {
+            int framesMax,
+            long frameBytesMax,
+            long electionTimeoutMillis,
+            Runnable wake,
+            MemoryShare account) {
+        this.account = account;
         this.framesMax = framesMax;
         this.frameBytesMax = frameBytesMax;
         this.electionTimeoutMillis = electionTimeoutMillis;
@@ -254,10 +261,12 @@ public final class DriverInbox implements Transport.Receiver {
         boolean offer(FrameReceived received) {
             long more = bytes(received.frame());
             if (waiting.size() >= framesMax
+                    || (more > 0 && !account.hasRoomFor(more))
                     || (!waiting.isEmpty() && bytes + more > frameBytesMax)) {
                 return false;
             }
             bytes += more;
+            account.charge(more);
             waiting.add(received);
             return true;
         }
@@ -273,6 +282,7 @@ public final class DriverInbox implements Transport.Receiver {
         void drainTo(List<Event> drained) {
             drained.addAll(waiting);
             waiting.clear();
+            account.release(bytes);
             bytes = 0;
         }
     }

@@ -2,6 +2,7 @@ package io.jangada.node.internal.queue;
 
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.session.SessionReply;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
@@ -71,10 +72,22 @@ public final class PendingProposals<R> {
         }
     }
 
-    private final @Nullable PendingProposal<R>[] slots;
-    private final int countMax;
+    /** The heap that a proposal takes beside its command: itself, its futures and callbacks. */
+    private static final int OVERHEAD_BYTES = 256;
+
+    private static final int SHARED_SLOTS_MIN = 16;
+
+    /** Grows to twice as many slots as proposals, so that a free slot is always near. */
+    private @Nullable PendingProposal<R>[] slots;
+
+    private final int slotsMin;
+    private final MemoryShare account;
+
+    /** Whether a proposal was added since the last {@link #shrinkIfEmpty}. */
+    private boolean offered;
+
     private final long bytesMax;
-    private final ArrayDeque<PendingProposal<R>> byAge = new ArrayDeque<>();
+    private ArrayDeque<PendingProposal<R>> byAge = new ArrayDeque<>();
     private ArrayList<PendingProposal<R>> newProposals = new ArrayList<>();
 
     /**
@@ -118,11 +131,11 @@ public final class PendingProposals<R> {
     private long failedCount;
     private boolean stopped;
 
-    /** Allocates twice as many slots as proposals, so that a free slot is always near. */
-    @SuppressWarnings({"unchecked", "rawtypes"})
-    public PendingProposals(int countMax, long bytesMax) {
-        this.slots = new PendingProposal[countMax * 2];
-        this.countMax = countMax;
+    public PendingProposals(int countMax, long bytesMax, MemoryShare account) {
+        this.account = account;
+        this.slotsMin =
+                account.isShared() ? Math.min(SHARED_SLOTS_MIN, 2 * countMax) : 2 * countMax;
+        this.slots = newSlots(slotsMin);
         this.limit = countMax;
         this.bytesMax = bytesMax;
     }
@@ -136,11 +149,18 @@ public final class PendingProposals<R> {
             return Reason.STOPPED;
         }
         int size = pending.command.size();
-        if (count >= limit || (count > 0 && bytes + size > bytesMax)) {
+        if (count >= limit
+                || (count > 0 && bytes + size > bytesMax)
+                || !account.hasRoomFor((long) size + OVERHEAD_BYTES)) {
             failedCount++;
             return Reason.BUSY;
         }
+        if (2 * count >= slots.length) {
+            growSlots();
+        }
         assignSequence(pending);
+        account.charge((long) size + OVERHEAD_BYTES);
+        offered = true;
         count++;
         bytes += size;
         newProposals.add(pending);
@@ -148,6 +168,31 @@ public final class PendingProposals<R> {
         byAgeBytes += size;
         purgeCompleted();
         return null;
+    }
+
+    @SuppressWarnings({"unchecked", "rawtypes"})
+    private static <R> @Nullable PendingProposal<R>[] newSlots(int length) {
+        return new PendingProposal[length];
+    }
+
+    private void growSlots() {
+        @Nullable PendingProposal<R>[] old = slots;
+        slots = newSlots(2 * old.length);
+        for (PendingProposal<R> pending : old) {
+            if (pending != null) {
+                slots[slot(pending.sequence)] = pending;
+            }
+        }
+    }
+
+    /** One of many members frees what a burst has left behind. */
+    private void shrinkIfEmpty() {
+        if (offered && byAge.isEmpty() && account.isShared()) {
+            offered = false;
+            slots = newSlots(slotsMin);
+            byAge = new ArrayDeque<>();
+            undelivered.trimToSize();
+        }
     }
 
     private void assignSequence(PendingProposal<R> pending) {
@@ -163,7 +208,8 @@ public final class PendingProposals<R> {
      * only after they have grown to the size of the limits, so its amortized cost is constant.
      */
     private void purgeCompleted() {
-        if (byAge.size() > 2 * countMax || byAgeBytes > 2 * bytesMax + 2 * bytes) {
+        long slackBytes = account.isShared() ? 0 : 2 * bytesMax;
+        if (byAge.size() > slots.length || byAgeBytes > slackBytes + 2 * bytes) {
             byAge.removeIf(pending -> pending.done);
             byAgeBytes = bytes;
         }
@@ -345,6 +391,7 @@ public final class PendingProposals<R> {
             PendingProposal<R> oldest = byAge.peek();
             if (oldest == null || (!oldest.done && oldest.deadline > now)) {
                 failedCount += expired.size();
+                shrinkIfEmpty();
                 return expired;
             }
             byAge.remove();
@@ -374,7 +421,7 @@ public final class PendingProposals<R> {
 
     /** Whether a limit is reached, so that even the smallest proposal would be rejected. */
     public synchronized boolean isBusy() {
-        return count >= limit || bytes >= bytesMax;
+        return count >= limit || bytes >= bytesMax || !account.hasRoomFor(OVERHEAD_BYTES);
     }
 
     public synchronized int pending() {
@@ -401,6 +448,7 @@ public final class PendingProposals<R> {
         pending.done = true;
         slots[slot(pending.sequence)] = null;
         count--;
+        account.release((long) pending.command.size() + OVERHEAD_BYTES);
         bytes -= pending.command.size();
     }
 

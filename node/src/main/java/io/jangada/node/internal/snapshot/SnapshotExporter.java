@@ -3,6 +3,7 @@ package io.jangada.node.internal.snapshot;
 import io.jangada.node.Image;
 import io.jangada.node.SeekableImage;
 import io.jangada.node.internal.apply.SnapshotGuard;
+import io.jangada.node.internal.budget.SharedRate;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Manifest;
@@ -34,6 +35,7 @@ public final class SnapshotExporter {
     private final Disk disk;
     private final int chunkBytesMin;
     private final RateLimiter copyLimiter;
+    private final SharedRate.Share hostRate;
     private final DriverInbox inbox;
     private final Runnable wake;
 
@@ -81,8 +83,14 @@ public final class SnapshotExporter {
      * @param copyBytesPerSecond the rate limit for copying an image that is not seekable
      */
     public SnapshotExporter(
-            Disk disk, int chunkBytes, long copyBytesPerSecond, DriverInbox inbox, Runnable wake) {
+            Disk disk,
+            int chunkBytes,
+            long copyBytesPerSecond,
+            SharedRate.Share hostRate,
+            DriverInbox inbox,
+            Runnable wake) {
         this.disk = disk;
+        this.hostRate = hostRate;
         this.chunkBytesMin = chunkBytes;
         this.copyLimiter = new RateLimiter(copyBytesPerSecond);
         this.inbox = inbox;
@@ -130,7 +138,7 @@ public final class SnapshotExporter {
     }
 
     private boolean copyNextPiece(Export current, long now) throws IOException {
-        if (!copyLimiter.refillAndCheck(now)) {
+        if (!copyLimiter.refillAndCheck(now) || !hostRate.tryAcquire(now)) {
             return false;
         }
         ExportFile file = current.file;
@@ -145,6 +153,7 @@ public final class SnapshotExporter {
         } else {
             file.append(piece);
             copyLimiter.consume(piece.size());
+            hostRate.consumePiece(piece.size());
         }
         return true;
     }

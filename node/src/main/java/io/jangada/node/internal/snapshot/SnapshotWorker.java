@@ -5,11 +5,14 @@ import io.jangada.node.Image;
 import io.jangada.node.Part;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.internal.apply.SnapshotGuard;
+import io.jangada.node.internal.budget.MemberBudget;
+import io.jangada.node.internal.budget.SharedRate;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.queue.SnapshotImport;
 import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Payload;
+import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.node.storage.Snapshots;
 import io.jangada.node.storage.Snapshots.Outcome;
 import io.jangada.raft.Bytes;
@@ -40,6 +43,9 @@ public final class SnapshotWorker implements Part {
 
     /** The time between two chunks that are read only to verify their checksums (R18). */
     private static final long SCRUB_INTERVAL_NANOS = 1_000_000_000L;
+
+    /** One of many members pauses this long before each pass over its snapshot. */
+    private static final long SHARED_SCRUB_PAUSE_NANOS = ScrubPolicy.DEFAULT.interval().toNanos();
 
     /**
      * The time per second that may be spent writing and fsyncing downloaded chunks. A download thus
@@ -91,6 +97,9 @@ public final class SnapshotWorker implements Part {
     /** Null unless the state machine is durable. */
     private final @Nullable SnapshotExporter exporter;
 
+    private final boolean sharesHost;
+    private final SharedRate.Share hostWriteRate;
+    private final SharedRate.Share hostScrubRate;
     private final RateLimiter writeLimiter;
     private final RateLimiter downloadLimiter = new RateLimiter(DOWNLOAD_NANOS_PER_SECOND);
     private @Nullable ActiveWrite activeWrite;
@@ -149,7 +158,11 @@ public final class SnapshotWorker implements Part {
             Clock clock,
             DriverInbox inbox,
             Runnable wake,
-            @Nullable SnapshotExporter exporter) {
+            @Nullable SnapshotExporter exporter,
+            MemberBudget budget) {
+        this.sharesHost = budget.isShared();
+        this.hostWriteRate = budget.newSnapshotShare();
+        this.hostScrubRate = budget.newScrubShare();
         this.exporter = exporter;
         this.files = files;
         this.guard = guard;
@@ -167,6 +180,7 @@ public final class SnapshotWorker implements Part {
         final Snapshot snapshot;
         final Image image;
         boolean fullyRead;
+        long bytes;
 
         ActiveWrite(Snapshot snapshot, Image image) {
             this.snapshot = snapshot;
@@ -236,7 +250,11 @@ public final class SnapshotWorker implements Part {
 
     /** While disk space is low, superseded snapshots are deleted without waiting for the next. */
     public void setSpaceLow(boolean low) {
+        boolean unnoticed = sharesHost && low && !spaceLow;
         spaceLow = low;
+        if (unnoticed) {
+            wake.run();
+        }
     }
 
     /** Whether a snapshot is being written or received, so that another would be dropped. */
@@ -362,12 +380,36 @@ public final class SnapshotWorker implements Part {
     @Override
     public long patience(long usualNanos) {
         boolean active =
-                activeWrite != null
-                        || download != null
+                download != null
                         || activeRestore != null
-                        || spaceLow
+                        || (spaceLow && !sharesHost)
                         || (exporter != null && exporter.isPreparing());
-        return Math.min(usualNanos, active ? ACTIVE_POLL_NANOS : nanosUntilScrub());
+        if (active) {
+            return Math.min(usualNanos, ACTIVE_POLL_NANOS);
+        }
+        if (activeWrite != null) {
+            long waitNanos = sharesHost ? hostWriteRate.waitNanos(clock.now()) : 0;
+            return Math.min(usualNanos, Math.max(ACTIVE_POLL_NANOS, waitNanos));
+        }
+        return Math.min(usualNanos, sharesHost ? sharedIdleNanos() : nanosUntilScrub());
+    }
+
+    /** An older snapshot may have to be deleted once no peer downloads it. */
+    private long sharedIdleNanos() {
+        long now = clock.now();
+        boolean served = now - servedAtNanos < 2 * PEER_DOWNLOAD_TIMEOUT_NANOS;
+        long scrubNanos = Math.max(nanosUntilScrub(), hostScrubRate.waitNanos(now));
+        return served && isDeletionUrgent()
+                ? Math.min(SCRUB_INTERVAL_NANOS, scrubNanos)
+                : scrubNanos;
+    }
+
+    private boolean isDeletionUrgent() {
+        return spaceLow || files.hasFullSnapshotBeforeCheckpoint();
+    }
+
+    private long scrubIntervalNanos() {
+        return sharesHost && scrubbedChunk == 0 ? SHARED_SCRUB_PAUSE_NANOS : SCRUB_INTERVAL_NANOS;
     }
 
     /** The turn that scrubs also finds out whether an older snapshot has to be deleted. */
@@ -377,7 +419,7 @@ public final class SnapshotWorker implements Part {
             return Long.MAX_VALUE;
         }
         long elapsedNanos = newest.chunks() == 0 ? 0 : clock.now() - scrubbedAtNanos;
-        return Math.max(ACTIVE_POLL_NANOS, SCRUB_INTERVAL_NANOS - elapsedNanos);
+        return Math.max(ACTIVE_POLL_NANOS, scrubIntervalNanos() - elapsedNanos);
     }
 
     private void publishNewest() {
@@ -395,8 +437,7 @@ public final class SnapshotWorker implements Part {
                 activeRestore != null
                         || !queuedRestores.isEmpty()
                         || now - servedAtNanos < PEER_DOWNLOAD_TIMEOUT_NANOS;
-        boolean urgent = spaceLow || files.hasFullSnapshotBeforeCheckpoint();
-        return urgent && !inUse && files.deleteSuperseded() == Outcome.MORE;
+        return isDeletionUrgent() && !inUse && files.deleteSuperseded() == Outcome.MORE;
     }
 
     private void startWrite(WriteTask write) {
@@ -425,12 +466,13 @@ public final class SnapshotWorker implements Part {
     }
 
     private boolean continueWrite(ActiveWrite write, long now) {
-        if (!writeLimiter.refillAndCheck(now)) {
+        if (!writeLimiter.refillAndCheck(now) || !hostWriteRate.tryAcquire(now)) {
             return false;
         }
         if (write.fullyRead) {
             // The verification pass is rate-limited like the write.
             writeLimiter.consume(files.chunkBytes());
+            hostWriteRate.consume(Math.min(write.bytes, files.chunkBytes()));
             Outcome verified = files.turn();
             switch (verified) {
                 case MORE -> {}
@@ -458,6 +500,8 @@ public final class SnapshotWorker implements Part {
         Outcome outcome = chunk == null ? files.finish() : files.add(chunk);
         if (chunk != null) {
             writeLimiter.consume(chunk.size());
+            hostWriteRate.consumePiece(chunk.size());
+            write.bytes += chunk.size();
         }
         if (chunk == null || outcome != Outcome.DONE) {
             write.image.close();
@@ -613,10 +657,12 @@ public final class SnapshotWorker implements Part {
         Manifest newest = files.newest();
         if (newest != null
                 && newest.chunks() > 0
-                && now - scrubbedAtNanos >= SCRUB_INTERVAL_NANOS) {
+                && now - scrubbedAtNanos >= scrubIntervalNanos()
+                && hostScrubRate.tryAcquire(now)) {
             scrubbedAtNanos = now;
             scrubbedChunk = (scrubbedChunk + 1) % newest.chunks();
             readChunk(newest.index(), newest.term(), scrubbedChunk);
+            hostScrubRate.consume(newest.chunkSize(scrubbedChunk));
         }
     }
 

@@ -42,7 +42,7 @@ public final class EventLoopRunner implements PartRunner {
         started.wake();
     }
 
-    /** Whether the caller is in the turn of a part on the loop, and so holds the loop up. */
+    @Override
     public boolean isInTurn() {
         return onLoop.stream()
                 .anyMatch(each -> Thread.currentThread().equals(each.part.turningThread()));

@@ -48,4 +48,9 @@ public interface PartRunner {
      * Returns an exception with the name and the stack of the thread that holds up the shutdown.
      */
     TimeoutException describeStuck();
+
+    /** Whether the caller is in the turn of a part on the event loop, and so holds the loop up. */
+    default boolean isInTurn() {
+        return false;
+    }
 }

@@ -2,6 +2,7 @@ package io.jangada.node.internal.thread;
 
 import io.jangada.node.Clock;
 import io.jangada.node.Node;
+import io.jangada.node.internal.budget.HostBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,5 +31,12 @@ public interface PartScheduler extends Clock {
         return loop == null
                 ? new PartThreads(memberId, onFailure)
                 : new EventLoopRunner(memberId, onFailure, loop);
+    }
+
+    /**
+     * Returns what the members on this scheduler share, or null if each has only its own limits.
+     */
+    default @Nullable HostBudget budget() {
+        return null;
     }
 }

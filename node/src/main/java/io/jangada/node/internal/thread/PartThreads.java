@@ -14,9 +14,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Runs each {@link Part} of a member on its own daemon thread. No other class in this module starts
- * threads. The threads are never interrupted, because an interrupt could close a file channel of
- * the state machine.
+ * Runs each {@link Part} of a member on its own daemon thread. No other class in this module
+ * creates threads. The threads are never interrupted, because an interrupt could close a file
+ * channel of the state machine.
  */
 public final class PartThreads implements PartRunner {
     private static final long REPORT_RETRY_NANOS = 10_000_000;
@@ -69,6 +69,15 @@ public final class PartThreads implements PartRunner {
                 LockSupport.parkNanos(REPORT_RETRY_NANOS);
             }
         } while (!stopped);
+    }
+
+    /** Returns an unstarted thread that inherits no thread-local value of the member that asks. */
+    static Thread newSharedThread(String name, Runnable task) {
+        return Thread.ofPlatform()
+                .name(name)
+                .daemon()
+                .inheritInheritableThreadLocals(false)
+                .unstarted(task);
     }
 
     /** The role comes first, because Linux shows only 15 characters of a thread's name. */
@@ -130,7 +139,7 @@ public final class PartThreads implements PartRunner {
         return where;
     }
 
-    private static void join(Thread thread, long waitNanos) {
+    static void join(Thread thread, long waitNanos) {
         long startNanos = System.nanoTime();
         boolean interrupted = false;
         for (long left = waitNanos;

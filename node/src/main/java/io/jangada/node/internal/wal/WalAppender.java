@@ -1,5 +1,6 @@
 package io.jangada.node.internal.wal;
 
+import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.disk.WriteTimer;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Lane;
@@ -36,6 +37,7 @@ public final class WalAppender {
     private final WalSegmentBoundaries boundaries;
     private final WalCompactor compactor;
     private final WalBatch batch;
+    private final MemoryShare account;
     private final WriteTimer writeTimer;
 
     private final Queue<WriteRequest> requests = new ConcurrentLinkedQueue<>();
@@ -74,7 +76,11 @@ public final class WalAppender {
         this.compactor = compactor;
         this.boundaries = opened.boundaries();
         this.writeTimer = new WriteTimer(wal.nanoTime());
+        this.account = wal.budget().unwritten;
         this.batch = new WalBatch(wal.storageId(), wal.limits().batchBytesMax());
+        if (!account.isShared()) {
+            batch.preallocate();
+        }
         this.segment = opened.segment();
         this.chain = opened.end().chain();
         this.durableOrdinal = opened.end().ordinal();
@@ -136,6 +142,7 @@ public final class WalAppender {
     }
 
     private void enqueue(WriteRequest request) {
+        account.charge(request.bytes);
         queuedBytes.addAndGet(request.bytes);
         requests.add(request);
         wal.listener().due(Lane.APPEND);
@@ -144,6 +151,12 @@ public final class WalAppender {
     /** Bytes of the appends that are not yet durable. */
     public long queuedBytes() {
         return queuedBytes.get();
+    }
+
+    /** An empty queue is never full, because only a completed write wakes the driver. */
+    public boolean isFull() {
+        long queued = queuedBytes();
+        return queued > wal.limits().queueBytesMax() || (queued > 0 && account.roomBytes() <= 0);
     }
 
     /** Disk bytes used in the active segment. */
@@ -286,9 +299,11 @@ public final class WalAppender {
         batch.onWritten(wal.opened().entryIndex(), boundaries);
         chain = batch.chain();
         durableOrdinal = batch.lastOrdinal();
+        batch.trim(proving);
         unproven = !proving;
         syncedAtNanos = wal.now();
         activeBytes = segment.usedBytes();
+        account.release(encodedBytes);
         queuedBytes.addAndGet(-encodedBytes);
         wal.listener().fsynced(syncedAtNanos - writeTimer.startNanos());
         if (encodedWrite > persistedWrite) {

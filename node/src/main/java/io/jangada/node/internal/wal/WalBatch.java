@@ -19,17 +19,44 @@ public final class WalBatch {
     /** A record header stores the position in the batch in 16 bits. */
     private static final int COUNT_MAX = 60_000;
 
+    /** Buffers that grow on demand are kept between two writes up to this size. */
+    private static final int KEPT_BYTES_MAX = 2 * FileLayout.BLOCK;
+
     private final StorageId storageId;
-    private ByteBuffer records;
-    private ByteBuffer identifiers = ByteBuffer.allocateDirect(16 * FileLayout.SECTOR);
+    private final int bytesMax;
+    private ByteBuffer records = ByteBuffer.allocate(0);
+    private ByteBuffer identifiers = ByteBuffer.allocate(0);
     private WalSegment segment = new WalSegment(0, 0, 0);
     private long durableOrdinal;
     private int chain;
-    private final List<WalRecordHeader> headers = new ArrayList<>();
+    private List<WalRecordHeader> headers = new ArrayList<>();
 
-    public WalBatch(StorageId storageId, int bytes) {
+    /** Creates a batch whose buffers grow on the heap. Only a sole record may exceed the limit. */
+    public WalBatch(StorageId storageId, int bytesMax) {
         this.storageId = storageId;
-        this.records = ByteBuffer.allocateDirect(bytes);
+        this.bytesMax = bytesMax;
+    }
+
+    /** Switches to direct buffers of the full size, which saves a copy in each write. */
+    void preallocate() {
+        records = ByteBuffer.allocateDirect(bytesMax);
+        identifiers = ByteBuffer.allocateDirect(16 * FileLayout.SECTOR);
+    }
+
+    /**
+     * After a write, frees the buffers that grew on demand if they are large or the log is idle.
+     */
+    void trim(boolean idle) {
+        if (!records.isDirect() && (idle || records.capacity() > KEPT_BYTES_MAX)) {
+            records = ByteBuffer.allocate(0);
+            identifiers = ByteBuffer.allocate(0);
+            headers = new ArrayList<>();
+        }
+    }
+
+    private static ByteBuffer grow(ByteBuffer old, int bytes) {
+        return (old.isDirect() ? ByteBuffer.allocateDirect(bytes) : ByteBuffer.allocate(bytes))
+                .put(old.flip());
     }
 
     /** Starts an empty batch at the current end of segment {@code next}. */
@@ -72,10 +99,10 @@ public final class WalBatch {
             return false;
         }
         if (end > records.capacity()) {
-            if (count > 0) {
+            if (count > 0 && end > bytesMax) {
                 return false;
             }
-            records = ByteBuffer.allocateDirect(end);
+            records = grow(records, Math.max(end, Math.min(bytesMax, 2 * records.capacity())));
         }
         return true;
     }
@@ -83,7 +110,7 @@ public final class WalBatch {
     private void addIdentifier(WalRecordHeader header) {
         int at = identifiers.position();
         if (at == identifiers.capacity()) {
-            identifiers = ByteBuffer.allocateDirect(2 * at).put(identifiers.flip());
+            identifiers = grow(identifiers, Math.max(FileLayout.SECTOR, 2 * at));
         }
         int slot = segment.identifiersAt + at;
         WalRecordIdentifier.write(identifiers, at, slot, header, storageId, segment.number);

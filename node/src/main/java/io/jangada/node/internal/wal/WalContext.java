@@ -1,5 +1,6 @@
 package io.jangada.node.internal.wal;
 
+import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Journal;
@@ -22,6 +23,12 @@ public record WalContext(
         AtomicBoolean failed) {
     public StorageId storageId() {
         return opened.storageId();
+    }
+
+    public MemberBudget budget() {
+        return listener instanceof MemberBudget.Carrier carrier
+                ? carrier.budget()
+                : MemberBudget.UNSHARED;
     }
 
     public long now() {

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.wal;
 
+import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
 
@@ -22,15 +23,20 @@ public final class WalEntryCache {
     /** What a release leaves, so that a new leader can serve a follower that is slightly behind. */
     private static final long TAIL_BYTES = 1 << 20;
 
+    private static final int SLOTS_MIN = 16;
+
     private final long bytesMax;
+    private MemoryShare account = MemoryShare.UNLIMITED;
+    private long chargedBytes;
+    private boolean appendedSinceRelease;
 
     /** Keeps the overhead within {@link #bytesMax} too. */
     private final long entriesMax;
 
     /** A ring buffer whose length is a power of two; entry i is in slot i modulo the length. */
-    private Payload[] payloads = new Payload[1024];
+    private Payload[] payloads = new Payload[SLOTS_MIN];
 
-    private long[] writes = new long[1024];
+    private long[] writes = new long[SLOTS_MIN];
     private long first;
     private long last;
 
@@ -42,6 +48,20 @@ public final class WalEntryCache {
         this.entriesMax = Math.max(ENTRIES_MIN, bytesMax / ENTRY_OVERHEAD_BYTES);
         this.first = last + 1;
         this.last = last;
+    }
+
+    /** Call it before the first append. */
+    public void setAccount(MemoryShare shared) {
+        account = shared;
+    }
+
+    private long heapBytes() {
+        return bytes() + (last - first + 1) * ENTRY_OVERHEAD_BYTES;
+    }
+
+    private void updateAccount() {
+        account.charge(heapBytes() - chargedBytes);
+        chargedBytes = heapBytes();
     }
 
     /** The total size of the cached payloads. */
@@ -61,16 +81,19 @@ public final class WalEntryCache {
             writes[slot(last)] = write;
             bytes.setOpaque(bytes() + payload.size());
         }
+        appendedSinceRelease = true;
         evict(persistedWrite);
+        updateAccount();
     }
 
     /** Empties the cache; the log continues after {@code index}. */
     public void reset(long index) {
-        payloads = new Payload[1024];
-        writes = new long[1024];
+        payloads = new Payload[SLOTS_MIN];
+        writes = new long[SLOTS_MIN];
         first = index + 1;
         last = index;
         bytes.setOpaque(0);
+        updateAccount();
     }
 
     private void truncateFrom(long index) {
@@ -85,7 +108,10 @@ public final class WalEntryCache {
     }
 
     private void evict(long persistedWrite) {
-        while ((bytes() > bytesMax || last - first >= entriesMax)
+        long roomBytes = account.roomBytes();
+        while ((bytes() > bytesMax
+                        || heapBytes() - chargedBytes > roomBytes
+                        || last - first >= entriesMax)
                 && first <= last
                 && writes[slot(first)] <= persistedWrite) {
             drop(first);
@@ -93,12 +119,24 @@ public final class WalEntryCache {
         }
     }
 
-    /** Drops the durable entries up to {@code index}, apart from the tail of the log. */
+    /**
+     * Drops the durable entries up to {@code index}, apart from the tail of the log. With a shared
+     * account it keeps no tail, and nothing durable if the log has not grown since the last call.
+     */
     public void release(long index, long persistedWrite) {
-        while (first <= index && bytes() > TAIL_BYTES && writes[slot(first)] <= persistedWrite) {
+        boolean idle = account.isShared() && !appendedSinceRelease;
+        appendedSinceRelease = false;
+        long upTo = idle ? last : Math.min(index, last);
+        while (first <= upTo
+                && (account.isShared() || bytes() > TAIL_BYTES)
+                && writes[slot(first)] <= persistedWrite) {
             drop(first);
             first++;
         }
+        if (idle && first > last && payloads.length > SLOTS_MIN) {
+            reset(last);
+        }
+        updateAccount();
     }
 
     private void drop(long index) {

@@ -33,7 +33,7 @@ public final class WalFetcher {
     private final WalContext wal;
     private final WalEntryIndex entryIndex;
     private final ArrayBlockingQueue<Request> requests;
-    private ByteBuffer chunk = ByteBuffer.allocateDirect(READ_BYTES);
+    private ByteBuffer chunk = ByteBuffer.allocate(0);
     private boolean reading;
     private int requestedBytes;
 
@@ -106,7 +106,10 @@ public final class WalFetcher {
 
     private void read(Request request, List<WalEntryIndex.Run> runs, int offset, int bytes) {
         if (bytes > chunk.capacity()) {
-            chunk = ByteBuffer.allocateDirect(bytes);
+            chunk =
+                    wal.budget().isShared()
+                            ? ByteBuffer.allocate(bytes)
+                            : ByteBuffer.allocateDirect(bytes);
         }
         chunk.clear().limit(bytes);
         requestedBytes = bytes;
@@ -115,7 +118,14 @@ public final class WalFetcher {
                 .submit(
                         new Disk.Operation.Read(
                                 FileLayout.segmentFile(runs.getFirst().number()), offset, chunk),
-                        failure -> onRead(request, runs, offset, failure));
+                        failure -> {
+                            onRead(request, runs, offset, failure);
+                            if (!reading && !chunk.isDirect()) {
+                                chunk =
+                                        ByteBuffer.allocate(
+                                                0); // One of many members keeps no buffer.
+                            }
+                        });
     }
 
     private void onRead(

@@ -55,11 +55,16 @@ public final class WalLanes {
                     case PREPARE ->
                             isIdle()
                                     ? Math.clamp(
-                                            scrubber.nanosUntilPass(), POLL_NANOS, IDLE_POLL_NANOS)
+                                            scrubber.nanosUntilPass(), POLL_NANOS, idlePollNanos())
                                     : POLL_NANOS;
                     case VOTE, FETCH -> usualNanos;
                 };
         return Math.min(usualNanos, nanos);
+    }
+
+    /** One of many members checks the disk only when it writes. */
+    private long idlePollNanos() {
+        return wal.budget().isShared() ? Long.MAX_VALUE : IDLE_POLL_NANOS;
     }
 
     /** A lane that writes makes the check that a sleeping prepare lane has left out. */

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.wal;
 
+import io.jangada.node.internal.budget.SharedRate;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FileWindow;
 import io.jangada.node.storage.Lane;
@@ -23,6 +24,7 @@ public final class WalScrubber {
 
     private final WalContext wal;
     private final WalEntryIndex entryIndex;
+    private final SharedRate.Share hostRate;
 
     private volatile ScrubPolicy policy = ScrubPolicy.OFF;
     private volatile long bytesRead;
@@ -38,6 +40,7 @@ public final class WalScrubber {
 
     WalScrubber(WalContext wal) {
         this.wal = wal;
+        this.hostRate = wal.budget().newScrubShare();
         this.entryIndex = wal.opened().entryIndex();
         this.passEndedNanos = wal.now(); // Recovery has just read everything.
     }
@@ -47,13 +50,15 @@ public final class WalScrubber {
         wal.listener().due(Lane.PREPARE);
     }
 
-    /** Not positive during a pass. */
+    /** During a pass, the wait for the host's rate limit. */
     long nanosUntilPass() {
         long intervalNanos = policy.interval().toNanos();
         if (intervalNanos == 0) {
             return Long.MAX_VALUE;
         }
-        return inPass ? 0 : intervalNanos - (wal.now() - passEndedNanos);
+        return inPass
+                ? hostRate.waitNanos(wal.now())
+                : intervalNanos - (wal.now() - passEndedNanos);
     }
 
     public long bytesRead() {
@@ -87,7 +92,11 @@ public final class WalScrubber {
             passes = passes() + 1;
             return false;
         }
+        if (!hostRate.tryAcquire(now)) {
+            return false;
+        }
         long bytes = scrub(runs);
+        hostRate.consume(bytes);
         bytesRead = bytesRead() + bytes;
         long costNanos = (long) (bytes * NANOS_PER_SECOND / current.bytesPerSecond());
         nextStepNanos = now - Math.min(now - nextStepNanos, BURST_NANOS) + costNanos;

@@ -8,6 +8,7 @@ import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
@@ -42,9 +43,11 @@ class ApplierTest {
     private static final SnapshotPolicy POLICY = new SnapshotPolicy(1 << 20, 3, 1000, 0, 0, 1, 1);
 
     private final Counter counter = counterWithCodec();
-    private final PendingProposals<Long> proposals = new PendingProposals<>(16, 1000);
+    private final PendingProposals<Long> proposals =
+            new PendingProposals<>(16, 1000, MemoryShare.UNLIMITED);
     private final PendingReads reads = new PendingReads(16);
-    private final DriverInbox inbox = new DriverInbox(16, 1000, 150, () -> {});
+    private final DriverInbox inbox =
+            new DriverInbox(16, 1000, 150, () -> {}, MemoryShare.UNLIMITED);
 
     /** The time that the counter takes to add one. */
     private long nanosPerUnit;
@@ -357,7 +360,8 @@ class ApplierTest {
         assertThat(proposals.offer(behind)).isNull();
         inside.everSent = true;
         behind.everSent = true;
-        Applier<Long> elsewhere = newApplier(new Counter(), new PendingProposals<>(16, 1000));
+        Applier<Long> elsewhere =
+                newApplier(new Counter(), new PendingProposals<>(16, 1000, MemoryShare.UNLIMITED));
         elsewhere.apply(
                 1, List.of(command(1, inside.sequence), Payload.NO_OP, Payload.NO_OP), _ -> 1);
         elsewhere.turn();

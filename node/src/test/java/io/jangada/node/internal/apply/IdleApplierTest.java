@@ -6,6 +6,7 @@ import io.jangada.node.DurableStateMachine;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.StateMachine;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
@@ -22,7 +23,7 @@ final class IdleApplierTest {
     private int wakes;
     private boolean needsMaintenance;
 
-    private final class Durable implements DurableStateMachine<Long> {
+    private static class Bare implements DurableStateMachine<Long> {
         @Override
         public Long apply(long index, Bytes command) {
             return index;
@@ -43,7 +44,9 @@ final class IdleApplierTest {
         public long durableIndex() {
             return 0;
         }
+    }
 
+    private final class Durable extends Bare {
         @Override
         public boolean needsMaintenance() {
             return needsMaintenance;
@@ -51,11 +54,11 @@ final class IdleApplierTest {
     }
 
     private Applier<Long> idleApplier(StateMachine<Long> machine) {
-        DriverInbox inbox = new DriverInbox(16, 1000, 150, () -> {});
+        DriverInbox inbox = new DriverInbox(16, 1000, 150, () -> {}, MemoryShare.UNLIMITED);
         Applier<Long> applier =
                 new Applier<>(
                         machine,
-                        new PendingProposals<>(16, 1000),
+                        new PendingProposals<>(16, 1000, MemoryShare.UNLIMITED),
                         new PendingReads(16),
                         new ServerId(1),
                         1,
@@ -89,5 +92,13 @@ final class IdleApplierTest {
         applier.wakeForMaintenance();
         assertThat(wakes).isOne();
         assertThat(applier.patience(FOREVER)).isEqualTo(Applier.POLL_NANOS);
+    }
+
+    @Test
+    void doesNotPollADurableMachineWithoutBackgroundWork() {
+        Bare machine = new Bare();
+        var applier = idleApplier(new DurableMachineAdapter<>(machine, machine.open(), state));
+
+        assertThat(applier.patience(FOREVER)).isEqualTo(FOREVER);
     }
 }

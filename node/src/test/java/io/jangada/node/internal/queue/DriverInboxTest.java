@@ -3,6 +3,7 @@ package io.jangada.node.internal.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Frame;
+import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
@@ -18,7 +19,8 @@ class DriverInboxTest {
     private static final ServerId PEER = new ServerId(2);
 
     private int wakes;
-    private final DriverInbox inbox = new DriverInbox(3, 100, 150, () -> wakes++);
+    private final DriverInbox inbox =
+            new DriverInbox(3, 100, 150, () -> wakes++, MemoryShare.UNLIMITED);
 
     private boolean accepts(Frame frame) {
         return inbox.receive(PEER, List.of(frame)) == 0;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.node.Config;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
+import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Lane;
@@ -35,7 +36,8 @@ class MessageSenderTest {
             Config.of(SELF, Members.of(SELF, PEER), Settings.of(30, 150));
 
     private final List<Frame> sent = new ArrayList<>();
-    private final DriverInbox inbox = new DriverInbox(16, 1 << 20, 150, () -> {});
+    private final DriverInbox inbox =
+            new DriverInbox(16, 1 << 20, 150, () -> {}, MemoryShare.UNLIMITED);
     private final Journal journal = journal(64);
     private final MessageSender sender =
             new MessageSender(new CollectingTransport(), journal, inbox, CONFIG);

@@ -3,6 +3,7 @@ package io.jangada.node.internal.queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Reason;
+import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.queue.PendingProposals.PendingProposal;
 import io.jangada.raft.Bytes;
 
@@ -12,7 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 class PendingProposalsTest {
-    private final PendingProposals<String> proposals = new PendingProposals<>(4, 100);
+    private final PendingProposals<String> proposals =
+            new PendingProposals<>(4, 100, MemoryShare.UNLIMITED);
 
     @Test
     void assignsSequencesInCallOrder() {
@@ -36,7 +38,8 @@ class PendingProposalsTest {
 
     @Test
     void rejectsAsBusyAtAdaptiveLimit() {
-        PendingProposals<String> many = new PendingProposals<>(1 << 12, 1 << 20);
+        PendingProposals<String> many =
+                new PendingProposals<>(1 << 12, 1 << 20, MemoryShare.UNLIMITED);
         AdaptiveProposalLimit limit = new AdaptiveProposalLimit(1 << 12, 800, 1 << 20);
         List<PendingProposal<String>> all = new ArrayList<>();
         for (int i = 0; i < 2_000; i++) {
@@ -63,7 +66,8 @@ class PendingProposalsTest {
 
     @Test
     void expiredProposalsDoNotCountAsThroughput() {
-        PendingProposals<String> many = new PendingProposals<>(1 << 12, 1 << 20);
+        PendingProposals<String> many =
+                new PendingProposals<>(1 << 12, 1 << 20, MemoryShare.UNLIMITED);
         AdaptiveProposalLimit limit = new AdaptiveProposalLimit(1 << 12, 800, 1 << 20);
         for (int i = 0; i < 2_000; i++) {
             many.offer(pending(1, i < 600 ? 100 : 200));

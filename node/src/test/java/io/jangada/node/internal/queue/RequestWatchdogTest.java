@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.budget.MemoryShare;
 
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,7 @@ final class RequestWatchdogTest {
             new RequestWatchdog(
                     () -> now,
                     3 * PERIOD_NANOS,
-                    new PendingProposals<>(16, 1000),
+                    new PendingProposals<>(16, 1000, MemoryShare.UNLIMITED),
                     reads,
                     List.of(),
                     () -> wakes++);

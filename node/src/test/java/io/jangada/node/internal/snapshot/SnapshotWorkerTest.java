@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.node.Image;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.internal.apply.SnapshotGuard;
+import io.jangada.node.internal.budget.MemberBudget;
+import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.storage.Identity;
@@ -66,7 +68,8 @@ final class SnapshotWorkerTest {
         /** The payloads of the last {@link #serve}. */
         List<Payload> lastPayloads = List.of();
 
-        private final DriverInbox inbox = new DriverInbox(100, 1 << 20, 150, () -> {});
+        private final DriverInbox inbox =
+                new DriverInbox(100, 1 << 20, 150, () -> {}, MemoryShare.UNLIMITED);
 
         WorkerFixture(ServerId self) {
             this(self, POLICY);
@@ -81,7 +84,8 @@ final class SnapshotWorkerTest {
                             () -> now,
                             inbox,
                             () -> {},
-                            null);
+                            null,
+                            MemberBudget.UNSHARED);
         }
 
         void turn() {

@@ -1,0 +1,44 @@
+package io.jangada.node.internal.budget;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The memory and the disk bandwidth that the members of a host share. Thread-safe.
+ *
+ * <p>Each stage of a command has a pool of its own. In one pool, proposals could take the memory
+ * that they need to complete, and stuck state machines that of the log.
+ */
+public final class HostBudget {
+    /** What a running member costs: its heap while it is idle, and its minimum of each pool. */
+    public static final long MEMBER_BYTES = 96 << 10;
+
+    final AtomicLong proposals = new AtomicLong();
+    final AtomicLong unwritten = new AtomicLong();
+    final AtomicLong cached = new AtomicLong();
+    final AtomicLong unapplied = new AtomicLong();
+    final SharedRate snapshotRate;
+    final SharedRate scrubRate;
+
+    private final List<AtomicLong> pools = List.of(proposals, unwritten, cached, unapplied);
+
+    /**
+     * @param bytes for the members and their queues; the caller limits the number of members
+     */
+    public HostBudget(long bytes, long snapshotBytesPerSecond, long scrubBytesPerSecond) {
+        this.snapshotRate = new SharedRate(snapshotBytesPerSecond);
+        this.scrubRate = new SharedRate(scrubBytesPerSecond);
+        resize(bytes);
+    }
+
+    void resize(long byBytes) {
+        for (AtomicLong pool : pools) {
+            pool.addAndGet(byBytes / pools.size());
+        }
+    }
+
+    /** The bytes that no member holds. */
+    public long freeBytes() {
+        return pools.stream().mapToLong(AtomicLong::get).sum();
+    }
+}

@@ -1,0 +1,70 @@
+package io.jangada.node.internal.budget;
+
+import org.jspecify.annotations.Nullable;
+
+/** One member's part of a {@link HostBudget}. Thread-safe. */
+public final class MemberBudget {
+    /** For a member that shares nothing, and so has only the limits of its own settings. */
+    public static final MemberBudget UNSHARED = new MemberBudget(null);
+
+    /** A port that carries a budget through a public signature, which cannot name one. */
+    public interface Carrier {
+        MemberBudget budget();
+    }
+
+    /** The commands of pending proposals. */
+    public final MemoryShare proposals;
+
+    /** Received frames, and entries that wait for the log. */
+    public final MemoryShare unwritten;
+
+    /** The log's entry cache. */
+    public final MemoryShare cached;
+
+    /** Entries that wait for the state machine. */
+    public final MemoryShare unapplied;
+
+    private final @Nullable HostBudget host;
+    private boolean open;
+
+    public MemberBudget(@Nullable HostBudget host) {
+        this.host = host;
+        this.proposals = new MemoryShare(host == null ? null : host.proposals);
+        this.unwritten = new MemoryShare(host == null ? null : host.unwritten);
+        this.cached = new MemoryShare(host == null ? null : host.cached);
+        this.unapplied = new MemoryShare(host == null ? null : host.unapplied);
+    }
+
+    /** Whether the member is one of many, so that it keeps no buffers and no timers while idle. */
+    public boolean isShared() {
+        return host != null;
+    }
+
+    public SharedRate.Share newSnapshotShare() {
+        return new SharedRate.Share(host == null ? null : host.snapshotRate);
+    }
+
+    public SharedRate.Share newScrubShare() {
+        return new SharedRate.Share(host == null ? null : host.scrubRate);
+    }
+
+    /** Charges the member's fixed cost. Call it once, when nothing can fail its creation. */
+    public synchronized void open() {
+        if (host != null) {
+            open = true;
+            host.resize(-HostBudget.MEMBER_BYTES);
+        }
+    }
+
+    /** Returns everything to the host. A second call does nothing. */
+    public synchronized void close() {
+        if (host != null && open) {
+            open = false;
+            host.resize(HostBudget.MEMBER_BYTES);
+            proposals.close();
+            unwritten.close();
+            cached.close();
+            unapplied.close();
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package io.jangada.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.storage.Lane;
+import io.jangada.node.storage.Limits;
+import io.jangada.node.storage.ScrubPolicy;
+import io.jangada.node.support.VirtualCluster;
+import io.jangada.node.support.VirtualCluster.VirtualMember;
+import io.jangada.raft.Bytes;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+
+/** Members that are charged to the budget of a host. */
+final class HostedMemberTest {
+    private static final long SECOND = 1_000_000_000;
+    private static final long POOL_BYTES = 256 << 10;
+    private static final long BYTES_PER_SECOND = 32 << 10;
+    private static final Bytes ADD_ONE = Bytes.utf8("0".repeat(10_000) + "1");
+    private static final long SHARE_BYTES_MAX = POOL_BYTES / 2 + 2L * ADD_ONE.size();
+    private static final int COMMANDS = 40;
+
+    private final VirtualCluster cluster = new VirtualCluster(1, 3);
+
+    @BeforeEach
+    void restartOnHosts() {
+        cluster.inOrder = true;
+        cluster.limits = new Limits(256 << 10, 16 << 10, 1 << 17, 8 << 20, 1 << 16, 8 << 20, 64);
+        for (VirtualMember each : cluster.all()) {
+            cluster.budgets.put(
+                    each.id,
+                    new HostBudget(
+                            4 * POOL_BYTES + HostBudget.MEMBER_BYTES,
+                            BYTES_PER_SECOND,
+                            BYTES_PER_SECOND));
+            cluster.restart(each);
+        }
+        cluster.await(cluster.leader().add(0));
+    }
+
+    private void write() {
+        for (int i = 0; i < COMMANDS; i++) {
+            cluster.await(cluster.leader().member.propose(ADD_ONE));
+        }
+    }
+
+    private void expectAppliedAndAllReturned(long sum) {
+        cluster.until(() -> cluster.all().stream().allMatch(each -> each.counter.sum == sum));
+        cluster.run(SECOND / 10);
+        assertThat(cluster.budgets.values())
+                .extracting(HostBudget::freeBytes)
+                .containsOnly(4 * POOL_BYTES);
+    }
+
+    @Test
+    void refusesProposalsBeyondItsShare() {
+        VirtualMember leader = cluster.leader();
+        int accepted = 0;
+        while (!leader.add(1).isDone()) {
+            accepted++;
+        }
+
+        assertThat(accepted).isBetween(400, 600);
+        assertThat(leader.add(1)).isCompletedWithValue(new Outcome.Refused<>(Reason.BUSY));
+        expectAppliedAndAllReturned(accepted);
+    }
+
+    @Test
+    void stuckStateMachineHoldsOnlyItsShare() {
+        VirtualMember follower = cluster.follower();
+        follower.applying = false;
+        write();
+
+        assertThat(follower.member.queueDepths().applyBytes()).isBetween(1L, SHARE_BYTES_MAX);
+        assertThat(follower.member.queueDepths().recentBytes()).isBetween(1L, SHARE_BYTES_MAX);
+        follower.applying = true;
+        expectAppliedAndAllReturned(COMMANDS);
+    }
+
+    @Test
+    void stalledLogOfAFollowerHoldsOnlyItsShare() {
+        VirtualMember follower = cluster.follower();
+        follower.writing = false;
+        write();
+        cluster.run(SECOND / 10);
+
+        assertThat(follower.member.context.journal().queuedBytes()).isBetween(1L, SHARE_BYTES_MAX);
+        follower.writing = true;
+        expectAppliedAndAllReturned(COMMANDS);
+    }
+
+    @Test
+    void stalledLogOfALeaderHoldsOnlyItsShare() {
+        VirtualMember leader = cluster.leader();
+        leader.writing = false;
+        for (int i = 0; i < 20; i++) {
+            assertThat(leader.member.propose(ADD_ONE)).isNotDone();
+            cluster.run(3 * VirtualCluster.MILLISECOND);
+        }
+
+        assertThat(leader.member.context.journal().queuedBytes()).isBetween(1L, SHARE_BYTES_MAX);
+        leader.writing = true;
+        expectAppliedAndAllReturned(20);
+    }
+
+    @Test
+    void idleLeaderCachesNothingForAnAbsentFollower() {
+        cluster.partitioned.add(cluster.follower().id);
+        cluster.await(cluster.leader().add(1));
+        cluster.run(SECOND / 10);
+
+        assertThat(cluster.leader().member.queueDepths().recentBytes()).isZero();
+    }
+
+    @Test
+    void closingReturnsEverything() {
+        write();
+        cluster.all().forEach(each -> each.member.close());
+
+        assertThat(cluster.budgets.values())
+                .extracting(HostBudget::freeBytes)
+                .containsOnly(4 * POOL_BYTES + HostBudget.MEMBER_BYTES);
+    }
+
+    @Test
+    void snapshotWaitsForTheRateOfTheHost() {
+        var saved = cluster.leader().member.saveSnapshot();
+        cluster.run(SECOND / 2);
+
+        assertThat(saved).isNotDone();
+        assertThat(cluster.await(saved)).isInstanceOf(SaveSnapshotOutcome.Saved.class);
+    }
+
+    @Test
+    void scrubWaitsForTheRateOfTheHost() {
+        Member<Long> member = cluster.leader().member;
+        member.setScrubPolicy(new ScrubPolicy(Duration.ofMillis(1), 1 << 30));
+        cluster.run(SECOND / 2);
+
+        assertThat(member.context.journal().scrubbedBytes()).isZero();
+        cluster.until(() -> member.context.journal().scrubPasses() > 0);
+    }
+
+    @Test
+    void storageOfAnIdleMemberSleepsUntilTheNextScrub() {
+        Member<Long> member = cluster.leader().member;
+        member.setScrubPolicy(ScrubPolicy.DEFAULT);
+        cluster.await(member.saveSnapshot());
+        cluster.run(6 * SECOND);
+
+        assertThat(member.snapshotWorker().patience(Long.MAX_VALUE))
+                .isBetween(500 * SECOND, 600 * SECOND);
+        for (Lane lane : Lane.values()) {
+            assertThat(member.disk(lane).patience(Long.MAX_VALUE)).isGreaterThan(500 * SECOND);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.jangada.node.internal.thread;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.Part;
+import io.jangada.testing.Await;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A pool of one worker and two replacements, whose timers fire only when the test says so. */
+final class WorkerPoolTest {
+    private final AtomicLong now = new AtomicLong();
+    private final TimerQueue timers = new TimerQueue(now::get, () -> {});
+    private final WorkerPool pool = new WorkerPool("test", 1, 2, timers);
+    private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
+    private final CompletableFuture<Boolean> gate = new CompletableFuture<>();
+    private final List<String> events = new CopyOnWriteArrayList<>();
+
+    @AfterEach
+    void close() {
+        gate.complete(false);
+        loop.close();
+        pool.close();
+    }
+
+    private ScheduledPart start(RunQueue queue, Part part) {
+        var spec = new ScheduledPart.Spec("part", part, new WakeSignal(), Long.MAX_VALUE, false);
+        ScheduledPart started = new ScheduledPart(spec, queue, timers, (_, _) -> {});
+        started.wake();
+        return started;
+    }
+
+    private boolean note(String event) {
+        events.add(event);
+        return false;
+    }
+
+    private void check() {
+        now.addAndGet(WorkerPool.CHECK_NANOS);
+        timers.turn();
+    }
+
+    @Test
+    void queuesEachPartOnceInTheOrderOfTheWakeUps() {
+        start(pool, gate::join);
+        ScheduledPart first = start(pool, () -> note("first"));
+        start(pool, () -> note("second"));
+        first.wake();
+        start(pool, () -> note("last"));
+        gate.complete(false);
+
+        Await.until(() -> events.contains("last"));
+        assertThat(events).containsExactly("first", "second", "last");
+    }
+
+    @Test
+    void busyPartsAlternate() {
+        start(pool, gate::join);
+        start(pool, () -> note("a") || events.size() < 3);
+        start(pool, () -> note("b") || events.size() < 3);
+        gate.complete(false);
+
+        Await.until(() -> events.size() == 4);
+        assertThat(events).containsExactly("a", "b", "a", "b");
+    }
+
+    @Test
+    void replacesStuckWorkersUpToTheLimitAndEndsThemLater() {
+        for (int i = 0; i < 4; i++) {
+            start(pool, () -> note("stuck") || gate.join());
+        }
+        Await.until(() -> {
+            check();
+            return events.size() >= 3;
+        });
+        for (int i = 0; i <= WorkerPool.RUNNING_CHECKS_MAX; i++) {
+            check();
+        }
+        assertThat(pool.threadCount()).isEqualTo(3);
+
+        gate.complete(false);
+
+        Await.until(() -> events.size() == 4 && pool.threadCount() == 1);
+    }
+
+    @Test
+    void allTurnsOfAPassPrecedeTheFlushesAndTheWorkers() {
+        EventLoopQueue drivers = new EventLoopQueue(loop, List.of(pool), now::get);
+        loop.execute(gate::join);
+        for (int i = 0; i < 2; i++) {
+            start(
+                    drivers,
+                    () -> {
+                        loop.execute(() -> note("flush"));
+                        start(pool, () -> false);
+                        return note("turn with " + pool.threadCount() + " workers");
+                    });
+        }
+        gate.complete(false);
+
+        Await.until(() -> events.size() == 4);
+        assertThat(events)
+                .containsExactly("turn with 0 workers", "turn with 0 workers", "flush", "flush");
+        assertThat(pool.threadCount()).isOne();
+    }
+
+    @Test
+    void passThatBlocksHoldsTheWorkersOnlyUntilTheNextCheck() {
+        pool.hold();
+        start(pool, () -> false);
+
+        check();
+
+        assertThat(pool.threadCount()).isOne();
+    }
+}
