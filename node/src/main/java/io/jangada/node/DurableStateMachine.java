@@ -94,8 +94,9 @@ public interface DurableStateMachine<R> extends StateMachine<R> {
 
     /**
      * Whether an idle member must call {@link #maintain} twice a second. While this is false, the
-     * apply thread sleeps, and the Raft thread asks again at least at each heartbeat. It must also
-     * be true when {@link #damage} or the {@link #patcher} has something new to report.
+     * apply thread sleeps, and the Raft thread asks again at least at each heartbeat. A quiet group
+     * of a {@code RaftHost} has none, and asks at its next request. It must also be true when
+     * {@link #damage} or the {@link #patcher} has something new to report.
      *
      * <p>Any thread may call this, so it must be cheap, and must neither block nor throw.
      */

@@ -680,7 +680,7 @@ public final class Member<R> {
                 boolean worked = applier.turn();
                 indexWaiters.completeApplied();
                 worked |= queries.runQueued();
-                driver.applyMonitor().onTurnEnded();
+                driver.onApplierTurnEnded();
                 return worked;
             }
 

@@ -110,6 +110,25 @@ public interface Transport extends AutoCloseable {
         return null;
     }
 
+    /**
+     * Returns whether this transport watches its peers itself, so that an idle group may stop its
+     * heartbeats. It then promises {@link Receiver#lost} whenever a peer that was not {@linkplain
+     * #isUnreachable unreachable} stops or has been cut off for about an election timeout, and
+     * {@link Receiver#advertised} for each new connection. The result must not change, and must be
+     * the same on all members.
+     */
+    default boolean detectsSilentPeers() {
+        return false;
+    }
+
+    /**
+     * Returns whether the connection for control messages to {@code peer} is down. It must be true
+     * by the time that its loss is reported. The member asks only if {@link #detectsSilentPeers}.
+     */
+    default boolean isUnreachable(ServerId peer) {
+        return false;
+    }
+
     /** Stops sending and delivering frames, and releases the ports. */
     @Override
     void close();

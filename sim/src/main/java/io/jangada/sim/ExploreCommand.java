@@ -59,7 +59,8 @@ final class ExploreCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description =
                     "What to explore: replication, membership, snapshot, read, failover,"
-                            + " readmission, repair or founding (default: replication if a bound"
+                            + " readmission, repair, founding or quiescence"
+                            + " (default: replication if a bound"
                             + " is given, otherwise all).")
     private @Nullable String feature;
 

@@ -227,8 +227,22 @@ public final class VirtualCluster {
         public void start(Receiver receiver) {}
 
         @Override
+        public boolean detectsSilentPeers() {
+            return quiescing;
+        }
+
+        @Override
+        public boolean isUnreachable(ServerId peer) {
+            return disconnected.contains(self) || disconnected.contains(peer);
+        }
+
+        @Override
         public boolean send(ServerId to, Frame frame) {
-            if (partitioned.contains(self)
+            if (isUnreachable(to)) {
+                return false;
+            }
+            if (intercept.test(PeerCodec.decode(frame))
+                    || partitioned.contains(self)
                     || partitioned.contains(to)
                     || (PeerCodec.decode(frame) instanceof PeerMessage.Progress
                             ? loseProgress
@@ -310,6 +324,15 @@ public final class VirtualCluster {
     private final TreeMap<ServerId, VirtualMember> running = new TreeMap<>();
     public final TreeSet<ServerId> partitioned = new TreeSet<>();
     public boolean duplicateForwards;
+
+    /** Whether members that start from now on go quiet when idle. */
+    public boolean quiescing;
+
+    /** The members to and from which the transports have no connection. */
+    public final TreeSet<ServerId> disconnected = new TreeSet<>();
+
+    /** Sees each message that is sent over a connection, and returns whether to drop it. */
+    public Predicate<PeerMessage> intercept = _ -> false;
 
     /** Whether members that start from now on have a boot guard. They exchange no claims. */
     public boolean guarded;

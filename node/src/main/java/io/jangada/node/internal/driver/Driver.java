@@ -84,6 +84,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
     private final SnapshotCoordinator snapshots;
     private final RepairCoordinator repairs;
     private final TickPacer pacer;
+    private final QuiescenceCoordinator quiescence;
     private final List<DeadlineQueue<?>> requestQueues;
 
     // Read once in each turn, after the arrival of all its events.
@@ -129,7 +130,8 @@ public final class Driver<R> implements Part, ProtocolRunner {
                                 config.priority(),
                                 journal.payloadBytesMax(),
                                 member.shortcuts(),
-                                guard != null));
+                                guard != null,
+                                QuiescenceCoordinator.isEnabled(member)));
         Raft raft = protocol.core();
         this.boots = new BootGuardLink(guard, raft);
         this.admission = boots.admission();
@@ -172,6 +174,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                         proposals::proposeEmptyEntry);
         this.requestQueues = new ArrayList<>(applyRequests);
         requestQueues.add(snapshots.saver().requests().queue());
+        this.quiescence = new QuiescenceCoordinator(member, this, requestQueues, this::needsGroup);
         resume(start);
     }
 
@@ -222,8 +225,28 @@ public final class Driver<R> implements Part, ProtocolRunner {
                         protocol.nanosUntilElection(facts(), now),
                         proposals.batcher().nanosUntilDue(now));
         next = protocol.awaitsApplier() ? Math.min(next, APPLIER_POLL_NANOS) : next;
-        next = Math.min(next, pacer.sleepNanosMax(protocol.core(), now));
+        next =
+                Math.min(
+                        next,
+                        protocol.isQuiet()
+                                ? nanosUntilQuietTick(now)
+                                : pacer.sleepNanosMax(protocol, now));
         return stopped ? defaultNanos : Math.clamp(next, 0, defaultNanos);
+    }
+
+    /** A quiet member ticks only for its own deadlines. */
+    private long nanosUntilQuietTick(long now) {
+        long due = Math.min(proposals.nanosUntilSessionExpiry(now), snapshots.nanosUntilDue(now));
+        due = quiescence.needsTick() ? 0 : Math.min(due, protocol.nanosUntilWake());
+        return Math.max(due, member.config().tick() - (now - lastTickNanos));
+    }
+
+    private boolean needsGroup() {
+        return member.proposals().pending() > 0
+                || member.reads().pending() > 0
+                || membership.isBusy()
+                || isBehind()
+                || repairs.awaitsSnapshot();
     }
 
     private boolean work() {
@@ -306,7 +329,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         proposals.expireSessions(now);
         snapshots.tick(now);
         commits.releaseCached(published.followers().view().matchIndexMin());
-        if (reads.lag().update(now, raft.status(), raft.durableTerm())
+        if (reads.lag().update(protocol.coreTime(now), raft.status(), raft.durableTerm())
                 || repairs.state().stage().isPaused()) {
             reads.failAll(Reason.BEHIND);
         }
@@ -317,6 +340,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         membership.raiseVersionIfAllowed(now, proposals::proposeNodeCommand);
         repairs.update(now);
         published.localState().update(raft, index -> step(new ProtocolInput.CommitRestored(index)));
+        quiescence.review(ticked);
         member.sender().flush();
         Status status = raft.status();
         commits.dispatch(status.durableIndex());
@@ -421,6 +445,8 @@ public final class Driver<R> implements Part, ProtocolRunner {
             case PeerMessage.Heartbeat beat -> step(new ProtocolInput.Received(from, beat));
             case PeerMessage.Repair repair -> repairs.onMessage(from, repair, turnNanos);
             case PeerMessage.Progress progress -> step(new ProtocolInput.Received(from, progress));
+            case PeerMessage.Quiesce quiesce -> step(new ProtocolInput.Received(from, quiesce));
+            case PeerMessage.Wake wake -> step(new ProtocolInput.Received(from, wake));
             case PeerMessage.ChunkRequest(var request) ->
                     snapshots.onChunkRequest(from, request, lastTickNanos);
             case PeerMessage.ChunkResponse(var chunk, var payloads) ->
@@ -437,7 +463,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         switch (core.message()) {
             case Message.AppendEntries append -> {
                 reads.lag().observeLeaderCommit(append.leaderCommit());
-                reads.lag().observeTraffic(turnNanos, core.payloads());
+                reads.lag().observeTraffic(protocol.coreTime(turnNanos), core.payloads());
                 storable = MembershipChanges.configurationsMatch(append, core.payloads());
             }
             case Message.Forward ignored -> storable = proposals.admitsForward(core.payloads());
@@ -550,7 +576,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                 }
             }
             case Message.Forward ignored -> {
-                reads.lag().observeTraffic(turnNanos, plain.payloads());
+                reads.lag().observeTraffic(protocol.coreTime(turnNanos), plain.payloads());
                 proposals.forwarder().onForwarded(sender.send(to, message));
             }
             case Message.InstallSnapshot offer -> {
@@ -644,6 +670,12 @@ public final class Driver<R> implements Part, ProtocolRunner {
 
     public ApplyMonitor applyMonitor() {
         return leadership.monitor();
+    }
+
+    /** Apply thread. */
+    public void onApplierTurnEnded() {
+        applyMonitor().onTurnEnded();
+        quiescence.onApplierTurnEnded();
     }
 
     public List<DeadlineQueue<?>> requestQueues() {

@@ -1,6 +1,7 @@
 package io.jangada.node.internal.driver;
 
 import io.jangada.node.Config;
+import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.raft.Message;
 import io.jangada.raft.Raft;
@@ -40,6 +41,8 @@ final class TickPacer {
         boolean routine =
                 message instanceof PeerMessage.Heartbeat
                         || message instanceof PeerMessage.Progress
+                        || message instanceof PeerMessage.Quiesce
+                        || message instanceof PeerMessage.Wake
                         || (message instanceof PeerMessage.Core core
                                 && core.message() instanceof Message.HeartbeatReply);
         if (!routine) {
@@ -48,7 +51,8 @@ final class TickPacer {
     }
 
     /** Returns at least one tick. */
-    long sleepNanosMax(Raft raft, long now) {
+    long sleepNanosMax(Protocol protocol, long now) {
+        Raft raft = protocol.core();
         if (now - workedAtNanos < idleAfterNanos
                 || (now - heardAtNanos >= heartbeatNanos + tickNanos
                         && raft.members().all().size() > 1)) {
@@ -56,7 +60,7 @@ final class TickPacer {
         }
         // A follower's timer expires only if the next heartbeat is late.
         return raft.status().role() == Standing.LEADER
-                ? Math.max(tickNanos, raft.untilHeartbeat(now))
+                ? Math.max(tickNanos, raft.untilHeartbeat(protocol.coreTime(now)))
                 : heartbeatNanos + tickNanos;
     }
 }

@@ -178,6 +178,10 @@ public final class MembershipChanges {
         };
     }
 
+    boolean isBusy() {
+        return !inProgress.isEmpty();
+    }
+
     public void expire(long now) {
         failMatching(pending -> pending.deadline() <= now, Reason.TIMED_OUT);
     }

@@ -144,6 +144,11 @@ public final class MembershipCoordinator {
         return runner.leader().isSelfAndCaughtUp(member.applier().lastApplied());
     }
 
+    /** Whether a change, or the wait for the cluster version after a start, is in progress. */
+    public boolean isBusy() {
+        return changes.isBusy() || !versions.settled().isDone();
+    }
+
     public void onLeaderChanged() {
         versionRaiser.onLeaderChanged();
         member.transport().leader(runner.leader().id());

@@ -74,7 +74,9 @@ public final class ProposalCoordinator<R> {
     public boolean dispatch(long now, boolean ticked, Consumer<DriverInbox.FrameReceived> receive) {
         if (ticked
                 && forwardTimeout.checkExpired(
-                        now, hasForwardedProposals(), proposals.appliedSequence())) {
+                        runner.protocol().coreTime(now),
+                        hasForwardedProposals(),
+                        proposals.appliedSequence())) {
             forwarder.resendNewest();
         }
         forwarder.collect();
@@ -118,6 +120,11 @@ public final class ProposalCoordinator<R> {
         } else if (leader.isSelfAndCaughtUp(applier.lastApplied())) {
             sessionExpirer.expireIdle(now, expiry -> proposeNodeCommand(EntryCodec.encode(expiry)));
         }
+    }
+
+    /** The time until {@link #expireSessions} has work; {@link Long#MAX_VALUE} if never. */
+    public long nanosUntilSessionExpiry(long now) {
+        return leader.isSelf() ? sessionExpirer.nanosUntilDue(now) : Long.MAX_VALUE;
     }
 
     /** Appends a node command to the leader's log. Returns false if that is not possible now. */

@@ -116,6 +116,13 @@ final class HandOverPolicy {
         }
     }
 
+    /** The time until a transfer to a higher priority is due; {@link Long#MAX_VALUE} if never. */
+    long nanosUntilDue() {
+        return preferredVoters(raft.status()).stream().allMatch(state.reports::isBehind)
+                ? Long.MAX_VALUE
+                : state.timers.remainingNanos(RuleTimer.PRIORITY_BACKOFF);
+    }
+
     /** A transfer has found its target. The backoff counts from the offer. */
     void onStarted(Motive motive, ServerId to, long waitedNanos) {
         if (motive == Motive.PRIORITY) {

@@ -154,6 +154,10 @@ final class LeaderFailureDetector {
                 RuleTimer.YIELD);
     }
 
+    boolean hasSuspect() {
+        return suspect != null;
+    }
+
     private long nanosUntilFailed() {
         long untilMissed = timers.remainingNanos(RuleTimer.MISSED_HEARTBEAT);
         long untilPromiseEnds = timers.remainingNanos(RuleTimer.LEASE_PROMISE);

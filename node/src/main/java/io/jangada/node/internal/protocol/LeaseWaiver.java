@@ -4,8 +4,8 @@ package io.jangada.node.internal.protocol;
  * Tells followers that this leader derives no lease from their heartbeat responses, so that they
  * may replace it early; see {@link LeaderFailureDetector}.
  *
- * <p>The member waives its lease until it is first asked for a lease read, and never again while it
- * runs.
+ * <p>The member waives its lease until it is first asked for a lease read, and again whenever it
+ * goes quiet.
  */
 final class LeaseWaiver {
     private enum State {
@@ -47,6 +47,12 @@ final class LeaseWaiver {
             state = State.LEASE_USABLE;
             revokingTicket = 0;
         }
+    }
+
+    /** The core's clock is about to stop, so its lease would not end in time. */
+    void giveUpLease() {
+        state = State.WAIVING;
+        revokingTicket = 0;
     }
 
     boolean isLeaseUsable() {

@@ -53,6 +53,10 @@ final class PromotionGate {
                 .anyMatch(peer -> peer.peer().equals(learner));
     }
 
+    boolean holdsChanges() {
+        return !held.isEmpty();
+    }
+
     /** Admits or refuses the changes whose wait is over. Called at each tick and each response. */
     void update() {
         for (HeldChange each : List.copyOf(held)) {

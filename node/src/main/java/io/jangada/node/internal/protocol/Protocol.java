@@ -20,9 +20,9 @@ import java.util.List;
 
 /**
  * One member's protocol: the Raft core with fast failover, lease reads, re-admission, founding,
- * promotion, the choice of a successor, and the repair of log and state. The same state, facts,
- * input and random timeouts always give the same outputs. Only {@link #step} changes the state. Not
- * thread-safe.
+ * promotion, the choice of a successor, quiescence, and the repair of log and state. The same
+ * state, facts, input and random timeouts always give the same outputs. Only {@link #step} changes
+ * the state. Not thread-safe.
  */
 public final class Protocol {
     /** Whether the {@link SoleVoterRule} has yet to be applied after a start. */
@@ -68,6 +68,7 @@ public final class Protocol {
     /** Processes one input, and returns the outputs. It throws what {@link Raft#step} throws. */
     public List<ProtocolOutput> step(Facts facts, ProtocolInput input) {
         state.beginStep(facts);
+        state.quiescence.onInput(input);
         switch (input) {
             case ProtocolInput.TurnStarted(boolean tick) -> onTurnStarted(tick);
             case ProtocolInput.Core(var core, var payloads) -> onCoreInput(core, payloads);
@@ -95,12 +96,17 @@ public final class Protocol {
             case ProtocolInput.LeadershipReviewed review -> reviewLeadership(review);
             case ProtocolInput.FitnessReviewed own -> {
                 boolean unrepaired = !repairs.isStoring() && search.isStuck();
-                state.handOvers.review(own, unrepaired || !state.hasUsableState());
+                if (!isQuiet()) {
+                    state.handOvers.review(own, unrepaired || !state.hasUsableState());
+                }
             }
             case ProtocolInput.Transfer transfer ->
                     state.transfers.request(transfer.id(), transfer.to());
             case ProtocolInput.ChangeSubmitted(var change) -> promotions.submit(change);
             case ProtocolInput.LearnersReviewed() -> promotions.promoteNext();
+            case ProtocolInput.IdlenessReviewed review ->
+                    state.quiescence.review(
+                            review, isRepairing() || awaitsApplier() || promotions.holdsChanges());
             case ProtocolInput.CommitRestored(long index) -> {
                 if (!facts.rebasing() && !state.isBlocked()) {
                     state.restoreCommitIndex(index);
@@ -115,7 +121,7 @@ public final class Protocol {
 
     private void onTurnStarted(boolean tick) {
         if (tick && !holdsElectionTimer(state.facts)) {
-            state.step(new Input.Tick(state.facts.now()));
+            state.step(new Input.Tick(coreTime(state.facts.now())));
         }
         if (!state.mayVote() && state.isLeader()) {
             state.step(new Input.QuorumSilent());
@@ -137,6 +143,7 @@ public final class Protocol {
         if (!accepts(state.facts, message)) {
             return;
         }
+        state.quiescence.onReceived(from, message);
         if (message instanceof PeerMessage.Plain plain) {
             onCoreMessage(from, plain);
         } else if (message instanceof PeerMessage.Repair(long term, var repair)) {
@@ -208,7 +215,7 @@ public final class Protocol {
                                 raft.members(), read.timeoutsMillis(), state::warn)
                         && state.waiver.isLeaseUsable();
         if (lease) {
-            state.step(new Input.Tick(read.now()));
+            state.step(new Input.Tick(coreTime(read.now())));
         }
         state.step(new Input.Read(read.ticket(), lease));
     }
@@ -298,7 +305,9 @@ public final class Protocol {
     }
 
     private boolean holdsElectionTimer(Facts facts) {
-        return facts.rebasing() || state.readmission.holdsElectionTimer(facts.admission());
+        return isQuiet()
+                || facts.rebasing()
+                || state.readmission.holdsElectionTimer(facts.admission());
     }
 
     /** The time from {@code now} until an election may be due, usual or early. */
@@ -306,12 +315,35 @@ public final class Protocol {
         long early = state.failover.nanosUntilDue() - Math.max(0, state.timers.nanosUntil(now));
         return holdsElectionTimer(facts)
                 ? Long.MAX_VALUE
-                : Math.min(raft.untilElection(now), early);
+                : Math.min(raft.untilElection(coreTime(now)), early);
     }
 
     /** Whether a {@link ProtocolInput.ApplierPolled} has anything to do. */
     public boolean awaitsApplier() {
         return state.campaigns.holdsTimeoutNow();
+    }
+
+    /** Whether this member neither sends nor expects heartbeats. */
+    public boolean isQuiet() {
+        return state.quiescence.isQuiet();
+    }
+
+    /** Whether a {@link ProtocolInput.IdlenessReviewed} should not wait for the next tick. */
+    public boolean awaitsIdlenessReview() {
+        return state.quiescence.awaitsReview();
+    }
+
+    /**
+     * The time from the last step until a quiet member needs a review; may be {@link
+     * Long#MAX_VALUE}.
+     */
+    public long nanosUntilWake() {
+        return state.handOvers.nanosUntilDue();
+    }
+
+    /** Converts {@code now} to the core's clock, which leaves out the time spent quiet. */
+    public long coreTime(long now) {
+        return state.quiescence.coreTime(now);
     }
 
     public boolean isPrefixLost() {

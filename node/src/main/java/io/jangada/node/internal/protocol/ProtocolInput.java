@@ -87,6 +87,15 @@ public sealed interface ProtocolInput {
     /** Lets a leader promote a joining learner. */
     record LearnersReviewed() implements ProtocolInput {}
 
+    /**
+     * Lets the member go quiet, wake, or wake its peers. Only with {@link
+     * ProtocolSettings#quiesces}.
+     *
+     * @param busy whether the driver has work for which the group must be awake
+     * @param unreachable the members to which this one has no connection, by ascending id
+     */
+    record IdlenessReviewed(boolean busy, List<ServerId> unreachable) implements ProtocolInput {}
+
     /** An event in the repair of the log or the state. */
     sealed interface Repair extends ProtocolInput {}
 

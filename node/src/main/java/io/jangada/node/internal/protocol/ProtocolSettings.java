@@ -17,6 +17,7 @@ import java.util.function.ToIntFunction;
  * @param shortcuts false to behave like release 0.4.0: without the core's shortcuts, fast failover,
  *     the campaign gate and the sole voter's early election
  * @param readmits whether a follower may come back with a shorter log
+ * @param quiesces whether an idle group goes quiet
  */
 public record ProtocolSettings(
         Settings core,
@@ -26,11 +27,33 @@ public record ProtocolSettings(
         ToIntFunction<ServerId> priority,
         int payloadBytesMax,
         boolean shortcuts,
-        boolean readmits) {
-    /** Every rule is on, and all members have the same priority. */
+        boolean readmits,
+        boolean quiesces) {
+    /** Every rule but quiescence is on, and all members have the same priority. */
     public static ProtocolSettings shipped(
             Settings core, Timeouts timeouts, Probes probes, Observer observer) {
         return new ProtocolSettings(
-                core, timeouts, probes, observer, member -> 0, Integer.MAX_VALUE, true, true);
+                core,
+                timeouts,
+                probes,
+                observer,
+                member -> 0,
+                Integer.MAX_VALUE,
+                true,
+                true,
+                false);
+    }
+
+    public ProtocolSettings withQuiescence(boolean on) {
+        return new ProtocolSettings(
+                core,
+                timeouts,
+                probes,
+                observer,
+                priority,
+                payloadBytesMax,
+                shortcuts,
+                readmits,
+                on);
     }
 }

@@ -35,6 +35,7 @@ final class ProtocolState {
     final HandOverPolicy handOvers;
     final RepairTurns turns;
     final StateReplacement replacement;
+    final QuiescenceRules quiescence;
 
     /** The shortest election timeout. */
     final long timeoutNanos;
@@ -57,10 +58,12 @@ final class ProtocolState {
         this.handOvers = new HandOverPolicy(this);
         this.turns = new RepairTurns(this);
         this.replacement = new StateReplacement(this);
+        this.quiescence = new QuiescenceRules(this);
     }
 
     void beginStep(Facts current) {
         facts = current;
+        quiescence.advance(current.now());
         timers.advance(current.now());
         readmission.observe(current.admission());
     }
@@ -112,6 +115,7 @@ final class ProtocolState {
             case Output.TransferEnded(long ticket, boolean done) ->
                     transfers.onEnded(ticket, done ? raft.status().leader() : null);
             case Output.Changed changed -> {
+                quiescence.onLeaderChanged();
                 reports.onLeaderChanged();
                 failover.reset();
                 if (changed.leader() != null) {
@@ -136,8 +140,10 @@ final class ProtocolState {
                     emit(new ProtocolOutput.Send(to, new PeerMessage.Core(append, List.of())));
             case Message.Forward forward ->
                     emit(new ProtocolOutput.Send(to, new PeerMessage.Core(forward, payloads)));
-            case Message.Heartbeat heartbeat ->
-                    send(to, new PeerMessage.Heartbeat(heartbeat, waiver.isWaiving()));
+            case Message.Heartbeat heartbeat -> {
+                quiescence.onHeartbeatSent(to);
+                send(to, new PeerMessage.Heartbeat(heartbeat, waiver.isWaiving()));
+            }
             default -> {
                 PeerMessage plain = new PeerMessage.Core(message, List.of());
                 if (readmission.allows(facts.admission(), plain)
@@ -221,5 +227,6 @@ final class ProtocolState {
         handOvers.transcribe(codec);
         turns.transcribe(codec);
         replacement.transcribe(codec);
+        quiescence.transcribe(codec);
     }
 }

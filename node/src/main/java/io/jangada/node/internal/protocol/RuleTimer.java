@@ -39,5 +39,9 @@ public enum RuleTimer {
     /** Until the leader may give that turn to another member. */
     TURN_HOLD,
     /** Until the member in its turn proposes another empty entry. */
-    EMPTY_ENTRY
+    EMPTY_ENTRY,
+    /** Until a leader without work may go quiet. */
+    IDLE,
+    /** Until a member that gets no heartbeats wakes its peers. */
+    WAKE_CALL
 }

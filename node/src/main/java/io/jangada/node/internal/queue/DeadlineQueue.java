@@ -46,6 +46,7 @@ public final class DeadlineQueue<T extends DeadlineQueue.Request<?>> {
     private final Queue<T> requests;
     private final int countMax;
     private boolean stopped;
+    private Runnable offerListener = () -> {};
 
     /** Read without the lock, so that an unused queue costs its threads next to nothing. */
     private volatile int size;
@@ -56,19 +57,31 @@ public final class DeadlineQueue<T extends DeadlineQueue.Request<?>> {
         this.countMax = countMax;
     }
 
+    /**
+     * Sets what runs after a request was added, on the caller's thread. Call it before the first.
+     */
+    public void setOfferListener(Runnable listener) {
+        offerListener = listener;
+    }
+
     /** Adds the request, or fails it as busy or stopped and returns false. */
     public boolean offer(T request) {
-        Reason refused;
-        synchronized (this) {
-            if (!stopped && requests.size() < countMax) {
-                requests.add(request);
-                size = requests.size();
-                return true;
-            }
-            refused = stopped ? Reason.STOPPED : Reason.BUSY;
+        Reason refused = tryAdd(request);
+        if (refused == null) {
+            offerListener.run();
+        } else {
+            request.fail(refused);
         }
-        request.fail(refused);
-        return false;
+        return refused == null;
+    }
+
+    private synchronized @Nullable Reason tryAdd(T request) {
+        if (stopped || requests.size() >= countMax) {
+            return stopped ? Reason.STOPPED : Reason.BUSY;
+        }
+        requests.add(request);
+        size = requests.size();
+        return null;
     }
 
     public int size() {

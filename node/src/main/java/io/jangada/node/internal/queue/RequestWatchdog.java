@@ -32,6 +32,10 @@ public final class RequestWatchdog implements Part {
     private volatile boolean driverTurned = true;
     private volatile boolean closing;
     private long driverSeenAtNanos;
+    private boolean hadRequests;
+
+    /** Whether the driver has no turn due soon, as in a quiet group. */
+    private volatile boolean driverResting;
 
     public RequestWatchdog(
             Clock clock,
@@ -62,7 +66,12 @@ public final class RequestWatchdog implements Part {
 
             @Override
             public long patience(long usualNanos) {
-                return driver.patience(usualNanos);
+                long nanos = driver.patience(usualNanos);
+                boolean resting = nanos >= requestTimeoutNanos / 2;
+                if (resting != driverResting) {
+                    driverResting = resting;
+                }
+                return nanos;
             }
         };
     }
@@ -109,13 +118,16 @@ public final class RequestWatchdog implements Part {
         } else if (closing) {
             queues.forEach(DeadlineQueue::stop);
             abandon(Long.MAX_VALUE, Reason.STOPPED);
+        } else if (driverResting && !hadRequests) {
+            driverSeenAtNanos = now; // It has had no reason for a turn.
         } else if (now - driverSeenAtNanos >= requestTimeoutNanos) {
             queues.forEach(queue -> queue.expire(now));
             abandon(now, Reason.TIMED_OUT);
         }
         // In this order, a concurrent alert is either seen here or finds the watchdog asleep.
         asleep = true;
-        if (alerted || hasRequests()) {
+        hadRequests = hasRequests();
+        if (alerted || hadRequests) {
             asleep = false;
             alerted = false;
         }

@@ -98,6 +98,14 @@ public final class SessionExpirer {
         }
     }
 
+    /** The time until {@link #expireIdle} has work; {@link Long#MAX_VALUE} if never. */
+    public long nanosUntilDue(long now) {
+        if (!table.usedAfter(queuedIndex).isEmpty()) {
+            return 0;
+        }
+        return byDeadline.isEmpty() ? Long.MAX_VALUE : deadlineNanos(byDeadline.first()) - now;
+    }
+
     private void queueUsedSessions(long now) {
         long restores = table.restoreCount();
         int open = table.sessionCount();

@@ -108,6 +108,12 @@ final class CheckpointStrategy implements SnapshotStrategy {
         }
     }
 
+    @Override
+    public boolean isBusy() {
+        return machine.isDurable()
+                && (transfers.isBusy() || context.worker().newestFullIndex() > 0);
+    }
+
     /** Replaces a full snapshot file, and makes the core offer a snapshot in place of entries. */
     private void requestCheckpointIfNeeded(long now) {
         Status status = context.raft().status();

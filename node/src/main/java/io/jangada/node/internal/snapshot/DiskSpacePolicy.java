@@ -95,6 +95,11 @@ final class DiskSpacePolicy {
         return fits || overdue;
     }
 
+    /** Whether a later call of {@link #claimSnapshot} may succeed without further entries. */
+    boolean awaitsSnapshot(Status status, long estimatedBytes) {
+        return isSnapshotNeeded(status.snapshotIndex(), status.lastApplied(), estimatedBytes);
+    }
+
     private boolean isSnapshotNeeded(long snapshotIndex, long applied, long estimatedBytes) {
         if (applied <= snapshotIndex) {
             return false;

@@ -82,6 +82,15 @@ final class LogRetention {
         return latest.index() > snapshotIndex && nowNanos - snapshotAtNanos >= policy.time();
     }
 
+    /**
+     * Valid after the first {@link #checkSnapshotDue}; {@link Long#MAX_VALUE} if none will be due.
+     */
+    long nanosUntilSnapshot(long nowNanos) {
+        return latest.index() > snapshotIndex
+                ? policy.time() - (nowNanos - snapshotAtNanos)
+                : Long.MAX_VALUE;
+    }
+
     /** Records that a snapshot at {@code index} was requested or is being written. */
     void onSnapshotStarted(long index, long nowNanos) {
         snapshotIndex = Math.max(snapshotIndex, index);

@@ -88,6 +88,17 @@ public final class SnapshotCoordinator {
         saver.requestIfDue(now, status.lastApplied());
     }
 
+    /** The time until {@link #tick} has work; {@link Long#MAX_VALUE} if never. */
+    public long nanosUntilDue(long now) {
+        if (saver.isBusy() || strategy.isBusy()) {
+            return 0;
+        }
+        long due = retention.nanosUntilSnapshot(now);
+        return diskSpace.awaitsSnapshot(raft.status(), context.applier().snapshotBytes())
+                ? Math.min(due, SnapshotSaver.RETRY_NANOS)
+                : due;
+    }
+
     /** Called when this member's own snapshot at {@code index} is durable; compacts the log. */
     public void onWritten(long index) {
         boolean replacesLog = strategy.isRebasing();

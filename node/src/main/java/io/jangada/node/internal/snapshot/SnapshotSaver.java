@@ -80,6 +80,11 @@ public final class SnapshotSaver {
         return deferred == null && !worker.isBusy();
     }
 
+    /** Whether a snapshot is being written, or has to be requested again. */
+    boolean isBusy() {
+        return isWriting() || isNewestCorrupt() || backoff.failures() > 0;
+    }
+
     boolean isWriting() {
         return deferred != null || isWriteInFlight();
     }

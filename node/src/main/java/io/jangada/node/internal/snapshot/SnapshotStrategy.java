@@ -15,6 +15,11 @@ public sealed interface SnapshotStrategy permits FullSnapshotStrategy, Checkpoin
     /** Works towards the snapshots that peers or a rebase wait for. */
     void tick(long now);
 
+    /** Whether {@link #tick} has work even when all reachable followers have caught up. */
+    default boolean isBusy() {
+        return false;
+    }
+
     /**
      * Responds to a peer that needs a snapshot that includes the applied index {@code minIndex}.
      */

@@ -213,6 +213,10 @@ final class SnapshotTransfers {
         }
     }
 
+    boolean isBusy() {
+        return export != null || !transfers.isEmpty() || !repairRequests.isEmpty();
+    }
+
     /** Ends the transfers that are complete or abandoned, and releases an export that is no use. */
     void tick(long now) {
         repairRequests.values().removeIf(then -> now - then >= UNUSED_NANOS);

@@ -9,8 +9,9 @@ import java.util.List;
 /**
  * Maps a {@link PeerMessage} to the {@link Frame} that a transport carries, and back.
  *
- * <p>Repair and progress messages travel as chunks of the snapshot at index 0. The lease waiver is
- * a high bit of a heartbeat's round, which followers of every release repeat unchanged.
+ * <p>Repair, progress and quiescence messages travel as chunks of the snapshot at index 0. The
+ * lease waiver is a high bit of a heartbeat's round, which followers of every release repeat
+ * unchanged.
  */
 public final class PeerCodec {
     /** No snapshot has this index. */
@@ -32,6 +33,10 @@ public final class PeerCodec {
             case PeerMessage.Repair(long term, var repair) ->
                     RepairCodec.encode(group, term, repair);
             case PeerMessage.Progress(var progress) -> ProgressCodec.encode(group, progress);
+            case PeerMessage.Quiesce(long term, long index) ->
+                    QuiescenceCodec.encode(group, QuiescenceCodec.QUIESCE, term, index);
+            case PeerMessage.Wake(long term) ->
+                    QuiescenceCodec.encode(group, QuiescenceCodec.WAKE, term, 0);
             case PeerMessage.Unknown unknown ->
                     throw new IllegalArgumentException("cannot send " + unknown);
         };
@@ -63,6 +68,10 @@ public final class PeerCodec {
         ProgressMessage progress = ProgressCodec.decode(carrier, payloads);
         if (progress != null) {
             return new PeerMessage.Progress(progress);
+        }
+        PeerMessage quiescence = QuiescenceCodec.decode(carrier, payloads);
+        if (quiescence != null) {
+            return quiescence;
         }
         RepairMessage repair = RepairCodec.decode(payloads);
         return repair == null

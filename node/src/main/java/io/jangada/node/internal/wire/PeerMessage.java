@@ -58,6 +58,12 @@ public sealed interface PeerMessage {
         }
     }
 
+    /** The leader has gone quiet with a log that ends at {@code index}, and so may the receiver. */
+    record Quiesce(long term, long index) implements PeerMessage {}
+
+    /** The sender is awake and gets no heartbeats. {@code term} is its durable one. */
+    record Wake(long term) implements PeerMessage {}
+
     /** A malformed message, or one of a later release. The receiver ignores it. */
     record Unknown(long term) implements PeerMessage {}
 }

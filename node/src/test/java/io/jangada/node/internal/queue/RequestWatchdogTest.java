@@ -55,4 +55,18 @@ final class RequestWatchdogTest {
         }
         assertThat(wakes).isOne();
     }
+
+    @Test
+    void givesAQuietDriverAWholeTimeoutFromTheRequest() {
+        assertThat(watchdog.watch(() -> false).patience(FOREVER)).isEqualTo(FOREVER);
+        watchdog.turn();
+        now += 100 * PERIOD_NANOS;
+        var read = watchdog.cover(reads.offerWithoutApply());
+
+        watchdog.turn();
+        assertThat(read).isNotDone();
+        now += 3 * PERIOD_NANOS;
+        watchdog.turn();
+        assertThat(read).isCompletedWithValue(new ReadOutcome.Refused(Reason.TIMED_OUT));
+    }
 }

@@ -118,6 +118,18 @@ class ReleasedBytesTest {
     }
 
     @Test
+    void quiescence() {
+        assertFrame(
+                new PeerMessage.Quiesce(5, 7),
+                frame(new Message.SnapshotChunk(5, 0, 5, 7, Sizes.of(1)), payload("21")),
+                TrafficClass.CONTROL);
+        assertFrame(
+                new PeerMessage.Wake(5),
+                frame(new Message.SnapshotChunk(5, 0, 5, 0, Sizes.of(1)), payload("22")),
+                TrafficClass.CONTROL);
+    }
+
+    @Test
     void repairs() {
         assertRepair(new RepairMessage.EntryRequest(2, 3, 4), "01" + longs(2, 3, 4));
         assertRepair(

@@ -41,6 +41,10 @@ public final class InitialState {
         switch (bounds.feature()) {
             case REPLICATION, FOUNDING -> {}
             case MEMBERSHIP, READ, FAILOVER, REPAIR -> elect();
+            case QUIESCENCE -> {
+                elect();
+                run(LEADER, MoveKind.LEASE_READ.event(ReadTicket.of(0, 1)), null);
+            }
             case SNAPSHOT -> electAndLag();
             case READMISSION -> {
                 electAndLag();

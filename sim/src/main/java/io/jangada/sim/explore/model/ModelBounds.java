@@ -17,8 +17,8 @@ import java.util.List;
  *     delayed forever anyway
  * @param heartbeats number of heartbeats and empty AppendEntries that are delivered; with 0 the
  *     heartbeat timer never fires either
- * @param requests number of membership changes, snapshots, reads, wipes or requests for a copy,
- *     whichever the feature has
+ * @param requests number of membership changes, snapshots, reads, wipes, requests for a copy, or
+ *     requests to go quiet and to wake, whichever the feature has
  */
 public record ModelBounds(
         int servers,

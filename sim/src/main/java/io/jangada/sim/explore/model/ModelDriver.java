@@ -10,6 +10,7 @@ import io.jangada.node.internal.protocol.ProtocolSettings;
 import io.jangada.node.internal.protocol.RuleTimer;
 import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.internal.wire.ProgressMessage;
 import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
@@ -50,6 +51,7 @@ import java.util.stream.IntStream;
 public final class ModelDriver {
     private static final Settings SETTINGS = Settings.of(100, 1000);
     private static final Timeouts SHORTEST = (min, max) -> min;
+    private static final ProtocolInput IDLE = new ProtocolInput.IdlenessReviewed(false, List.of());
 
     /** In the order in which they expire. */
     private static final List<RuleTimer> FAILOVER_TIMERS =
@@ -65,8 +67,7 @@ public final class ModelDriver {
     private final Set<ModelMessage> sent = new LinkedHashSet<>();
     private final List<Output.ReadReady> reads = new ArrayList<>();
     private final Set<String> probes = new HashSet<>();
-    private final ProtocolSettings settings =
-            ProtocolSettings.shipped(SETTINGS, SHORTEST, probes::add, Observer.NONE);
+
     private final Protocol protocol;
 
     /** The inputs that the outputs of the current step have caused. */
@@ -99,7 +100,7 @@ public final class ModelDriver {
                         PackedEntry.entriesAfter(disk.log(), base),
                         disk.log().length + 1,
                         readToken);
-        protocol = Protocol.start(start, settings);
+        protocol = Protocol.start(start, settings());
     }
 
     /** Resumes a running server. */
@@ -114,7 +115,7 @@ public final class ModelDriver {
         Raft core =
                 Raft.decode(
                         Bytes.owned(before.memory().core().bytes), SETTINGS, SHORTEST, probes::add);
-        protocol = Protocol.decode(core, before.memory().rules(), settings);
+        protocol = Protocol.decode(core, before.memory().rules(), settings());
     }
 
     static ServerState startEmpty(ModelBounds bounds, Reductions reductions, int self) {
@@ -160,7 +161,15 @@ public final class ModelDriver {
         }
     }
 
+    private ProtocolSettings settings() {
+        return ProtocolSettings.shipped(SETTINGS, SHORTEST, probes::add, Observer.NONE)
+                .withQuiescence(bounds.feature() == ModelFeature.QUIESCENCE);
+    }
+
     private void run(ServerState before, MoveKind kind, int argument) {
+        if (protocol.isQuiet() && kind.isCoreTimer()) {
+            return;
+        }
         switch (kind) {
             case DELIVER -> {
                 if (isConnected(Objects.requireNonNull(received).from())) {
@@ -212,9 +221,30 @@ public final class ModelDriver {
                             new ProtocolInput.DamageFound(
                                     appliedIndex + 1, appliedIndex + 1, "in the model"));
             case RETRY -> expire(RuleTimer.REPAIR_RETRY);
+            case QUIESCE -> quiesce(argument == 0 ? List.of() : List.of(new ServerId(argument)));
+            case WAKE_CALL -> step(IDLE);
+            case CONNECT -> step(new ProtocolInput.ConnectionAccepted(new ServerId(argument)));
             case CRASH, WIPE, DROP, DUPLICATE ->
                     throw new IllegalArgumentException("a running server has no event " + kind);
         }
+    }
+
+    private void quiesce(List<ServerId> unreachable) {
+        step(new ProtocolInput.FitnessReviewed(false, false, false));
+        ProtocolInput review = new ProtocolInput.IdlenessReviewed(false, unreachable);
+        step(review);
+        expire(RuleTimer.IDLE);
+        step(review);
+    }
+
+    /** Lets a follower go quiet if it was asked to. Only a move sends a call to wake. */
+    private void reviewIdleness() {
+        if (!protocol.isQuiet()) {
+            Set<ModelMessage> before = Set.copyOf(sent);
+            step(IDLE);
+            sent.retainAll(before);
+        }
+        expire(RuleTimer.WAKE_CALL);
     }
 
     /** An election timeout has passed since the last heartbeat. */
@@ -353,7 +383,14 @@ public final class ModelDriver {
 
     private void send(ServerId to, PeerMessage body) {
         Message message = body instanceof PeerMessage.Core core ? core.message() : null;
-        if (message instanceof Message.AppendEntries append && isUnreadable(append.entries())) {
+        if (body instanceof PeerMessage.Progress(var request)) {
+            // The most permissive response, so that the model needs no progress messages.
+            var report =
+                    new ProgressMessage.Report(
+                            request.term(), request.sequence(), Long.MAX_VALUE, false);
+            followUps.add(new ProtocolInput.Received(to, new PeerMessage.Progress(report)));
+        } else if (message instanceof Message.AppendEntries append
+                && isUnreadable(append.entries())) {
             followUps.add(new ProtocolInput.Core(new Input.Lost(to)));
         } else if (isConnected(to.value())
                 && !(reductions.promises() && message instanceof Message.PreVote)) {
@@ -414,12 +451,20 @@ public final class ModelDriver {
             endStickiness();
         }
         step(new ProtocolInput.LeadershipReviewed(false, true));
+        if (bounds.feature() == ModelFeature.QUIESCENCE) {
+            reviewIdleness();
+        }
         int[] identity = IntStream.rangeClosed(0, bounds.servers()).toArray();
         CanonicalCoreState core = new CanonicalCoreState(core().encode().toArray(), identity);
         return new ServerState(
                 bounds,
                 new ServerState.Memory(
-                        core, protocol.encodeRules(), download, isDamaged(), handshake),
+                        core,
+                        protocol.encodeRules(),
+                        download,
+                        isDamaged(),
+                        protocol.isQuiet(),
+                        handshake),
                 disk);
     }
 

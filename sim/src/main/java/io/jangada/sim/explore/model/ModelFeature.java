@@ -33,7 +33,9 @@ public enum ModelFeature {
     /** A running server finds an entry damaged that it has not applied, and asks for a copy. */
     REPAIR("entry-repaired", "entry-discarded"),
     /** Empty founders exchange hellos and elect a leader, and one of them loses its disk. */
-    FOUNDING("leader-elected", "wiped-founder-refused");
+    FOUNDING("leader-elected", "wiped-founder-refused"),
+    /** The leader, which holds a lease, goes quiet with or without server 3, and is woken. */
+    QUIESCENCE("follower-goes-quiet", "leader-goes-quiet-without-follower", "quiet-member-wakes");
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
     private final List<String> goals;

@@ -58,7 +58,13 @@ public enum MoveKind {
     /** A founder stops waiting for one that it cannot reach. */
     GIVE_UP,
     /** A founder restarts on an empty disk. */
-    WIPE;
+    WIPE,
+    /** An idle leader goes quiet. The argument is a follower that it cannot reach, or 0. */
+    QUIESCE,
+    /** A server that is awake and gets no heartbeats wakes its leader, or else all its peers. */
+    WAKE_CALL,
+    /** A server accepts a new connection from a peer. */
+    CONNECT;
 
     private static final MoveKind[] KINDS = values();
 
@@ -78,6 +84,11 @@ public enum MoveKind {
 
     public static int argument(int event) {
         return event / KINDS.length;
+    }
+
+    /** Whether this is the end of one of the core's timers, which stand still on a quiet server. */
+    boolean isCoreTimer() {
+        return this == ELAPSE || this == HEARTBEAT || this == STEP_DOWN || this == SILENCE;
     }
 
     /** Returns whether a complete exploration must make this kind of move. */
@@ -107,6 +118,8 @@ public enum MoveKind {
             case HELLO, ACCEPTED, REFUSED, GIVE_UP, WIPE -> feature == ModelFeature.FOUNDING;
             case DAMAGE -> feature == ModelFeature.REPAIR;
             case RETRY -> feature == ModelFeature.REPAIR && bounds.requests() > 1;
+            case QUIESCE, CONNECT -> feature == ModelFeature.QUIESCENCE;
+            case WAKE_CALL -> feature == ModelFeature.QUIESCENCE && bounds.requests() > 1;
             case LEASE_READ, CLOSE, FAILOVER -> feature == ModelFeature.FAILOVER;
         };
     }

@@ -39,6 +39,7 @@ public final class ServerState {
      * @param rules the encoded state of the protocol's rules around the core
      * @param download the offer of the snapshot that is being downloaded
      * @param damaged whether {@code rules} knows of a damaged entry
+     * @param quiet whether {@code rules} has gone quiet
      * @param handshake null except in a model of founding; a power cut keeps what it has stored
      */
     record Memory(
@@ -46,6 +47,7 @@ public final class ServerState {
             Bytes rules,
             @Nullable ModelMessage download,
             boolean damaged,
+            boolean quiet,
             @Nullable ModelHandshake handshake) {}
 
     ServerState(ModelBounds bounds, Memory memory, ModelDisk disk) {
@@ -118,6 +120,10 @@ public final class ServerState {
         return memory().damaged();
     }
 
+    public boolean isQuiet() {
+        return memory().quiet();
+    }
+
     public boolean isDownloading() {
         return memory != null && memory.download() != null;
     }
@@ -142,7 +148,9 @@ public final class ServerState {
     public ServerState renamed(int[] names) {
         CanonicalCoreState core = new CanonicalCoreState(memory().core().bytes, names);
         return new ServerState(
-                bounds, new Memory(core, memory().rules(), null, false, null), disk.renamed(names));
+                bounds,
+                new Memory(core, memory().rules(), null, false, false, null),
+                disk.renamed(names));
     }
 
     public byte[] key() {

@@ -20,6 +20,9 @@ record DeadMessageFilter(int terms, boolean hearsay) {
         if (envelope.body() instanceof PeerMessage.Repair) {
             return !from.isDamaged() && !to.isDamaged(); // Only one entry is ever damaged.
         }
+        if (envelope.body() instanceof PeerMessage.Quiesce request) {
+            return request.term() < to.disk.term();
+        }
         return switch (envelope.message()) {
             case Message.RequestVoteReply(long term, boolean granted) ->
                     granted

@@ -91,6 +91,10 @@ public final class ModelChecker {
             frontier.take(state, incoming);
             moved = false;
             moves.forEachMove(state, incoming, this::visit);
+            if (violation == null && hasQuietServer(state)) {
+                violation = recoveryCheck.checkQuietServers(state);
+                lastOrdinal = 0;
+            }
             if (violation == null && (!moved || isSampled(state))) {
                 checkRecovery(state);
             }
@@ -137,6 +141,15 @@ public final class ModelChecker {
         violation = recoveryCheck.check(state);
         recoveryChecks++;
         lastOrdinal = 0;
+    }
+
+    private boolean hasQuietServer(PackedState state) {
+        for (int server = 1; server <= bounds.servers(); server++) {
+            if (servers.in(state, server).isQuiet()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isSampled(PackedState state) {

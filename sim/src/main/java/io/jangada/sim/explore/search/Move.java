@@ -51,7 +51,7 @@ final class Move {
      */
     private static boolean isLocal(MoveKind kind) {
         return switch (kind) {
-            case HELLO, ACCEPTED, REFUSED, WIPE -> false;
+            case HELLO, ACCEPTED, REFUSED, WIPE, QUIESCE, WAKE_CALL, CONNECT -> false;
             case CRASH, DROP, HEARSAY, READ, LEASE_READ -> false;
             default -> true;
         };

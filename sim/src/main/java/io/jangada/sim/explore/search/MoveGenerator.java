@@ -110,6 +110,9 @@ final class MoveGenerator {
                 localMove(MoveKind.CRASH, server, way);
             }
         }
+        if (state.awaitsConnection(server)) {
+            localMove(MoveKind.CONNECT, server, InitialState.LEADER);
+        }
         if (serverState.isDownloading()) {
             localMove(MoveKind.INSTALL, server, 0);
         }
@@ -171,6 +174,7 @@ final class MoveGenerator {
                     localMove(MoveKind.DAMAGE, server, 0);
                 }
             }
+            case QUIESCENCE -> quiescenceMoves(server, serverState, ticket);
             case READ -> localMove(MoveKind.READ, server, ticket);
             case FAILOVER -> {
                 if (serverState.isLeader()) {
@@ -178,6 +182,30 @@ final class MoveGenerator {
                     localMove(MoveKind.LEASE_READ, server, ticket);
                 }
             }
+        }
+    }
+
+    /** No lease expires in the model, so only a leader that has given it up is asked to use it. */
+    private void quiescenceMoves(int server, ServerState serverState, int ticket) {
+        if (serverState.isQuiet()) {
+            if (serverState.isLeader()) {
+                localMove(MoveKind.LEASE_READ, server, ticket);
+            }
+        } else if (serverState.isLeader()) {
+            tryQuiesce(server, 0);
+            if (server != InitialState.LAGGING) {
+                tryQuiesce(server, InitialState.LAGGING);
+            }
+        } else if (state.used(PackedState.REQUESTS) > 0) {
+            localMove(MoveKind.WAKE_CALL, server, 0);
+        }
+    }
+
+    private void tryQuiesce(int server, int unreachable) {
+        InternedTransition effect =
+                servers.effect(state.serverState(server), MoveKind.QUIESCE.event(unreachable));
+        if (effect.violation() != null || servers.states.value(effect.next()).isQuiet()) {
+            localMove(MoveKind.QUIESCE, server, unreachable);
         }
     }
 
@@ -318,7 +346,7 @@ final class MoveGenerator {
     private void countAgainstBounds(MoveKind kind, int message) {
         switch (kind) {
             case PROPOSE -> next.use(PackedState.ENTRIES);
-            case CHANGE, COMPACT, READ, LEASE_READ, DAMAGE, RETRY, WIPE ->
+            case CHANGE, COMPACT, READ, LEASE_READ, DAMAGE, RETRY, WIPE, QUIESCE, WAKE_CALL ->
                     next.use(PackedState.REQUESTS);
             case CRASH -> next.use(PackedState.CRASHES);
             case DUPLICATE -> next.use(PackedState.DUPLICATES);
@@ -341,6 +369,12 @@ final class MoveGenerator {
      */
     private void updateConnections(
             MoveKind kind, int server, int event, InternedTransition effect) {
+        if (kind == MoveKind.CONNECT) {
+            next.setAwaitsConnection(server, false);
+        }
+        if (kind == MoveKind.QUIESCE && MoveKind.argument(event) != 0) {
+            next.setAwaitsConnection(MoveKind.argument(event), true);
+        }
         if (kind == MoveKind.LOST) {
             next.clearBroken(server, MoveKind.argument(event));
         }

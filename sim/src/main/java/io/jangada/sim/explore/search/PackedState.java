@@ -70,6 +70,21 @@ final class PackedState {
         return 1 << ((leader - 1) * servers + peer - 1);
     }
 
+    /** Returns whether a leader has gone quiet without {@code server}, and has yet to reconnect. */
+    boolean awaitsConnection(int server) {
+        return (brokenConnections() & connectionBit(server)) != 0;
+    }
+
+    void setAwaitsConnection(int server, boolean awaits) {
+        int others = brokenConnections() & ~connectionBit(server);
+        brokenConnections(awaits ? others | connectionBit(server) : others);
+    }
+
+    /** These bits follow those of the last leader. */
+    private int connectionBit(int server) {
+        return bit(servers + 1, server);
+    }
+
     int brokenConnections() {
         return numbers[servers + 1];
     }

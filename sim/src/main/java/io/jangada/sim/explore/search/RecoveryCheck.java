@@ -2,6 +2,7 @@ package io.jangada.sim.explore.search;
 
 import io.jangada.sim.explore.invariant.ModelViolation;
 import io.jangada.sim.explore.model.ClusterModelState;
+import io.jangada.sim.explore.model.InitialState;
 import io.jangada.sim.explore.model.ModelFeature;
 import io.jangada.sim.explore.model.MoveKind;
 import io.jangada.sim.explore.model.ServerState;
@@ -49,15 +50,57 @@ final class RecoveryCheck {
      * Runs the continuation from {@code state} and returns the violation, or null if it recovers.
      */
     @Nullable ModelViolation check(PackedState state) {
+        begin(state);
+        for (int i = state.messagesStart(); i < state.size; i++) {
+            inFlight.add(state.numbers[i]);
+        }
+        reconnect(state);
+        long[] committed = servers.histories.value(state.history()).committed();
+        for (int round = 0; round < ROUNDS_PER_SERVER * count && failure == null; round++) {
+            heartbeats();
+            if (failure == null && hasRecovered(committed)) {
+                return null;
+            }
+            timeOut(1 + round % count);
+        }
+        fail("a fault-free continuation does not elect a leader that all servers follow");
+        return failure;
+    }
+
+    /**
+     * Checks QU3: even if every message in flight is lost and no server campaigns, a server stays
+     * quiet only with a leader that all servers follow.
+     */
+    @Nullable ModelViolation checkQuietServers(PackedState state) {
+        begin(state);
+        reconnect(state);
+        for (int round = 0; round < count && hasQuietServer(); round++) {
+            heartbeats();
+        }
+        if (failure == null
+                && hasQuietServer()
+                && !hasRecovered(servers.histories.value(state.history()).committed())) {
+            failure =
+                    new ModelViolation(
+                            "QU3", "a server stays quiet without a leader that all servers follow");
+        }
+        return failure;
+    }
+
+    private boolean hasQuietServer() {
+        return IntStream.rangeClosed(1, count).anyMatch(each -> server(each).isQuiet());
+    }
+
+    private void begin(PackedState state) {
         failure = null;
         events.clear();
         inFlight.clear();
         for (int server = 1; server <= count; server++) {
             serverStates[server] = state.serverState(server);
         }
-        for (int i = state.messagesStart(); i < state.size; i++) {
-            inFlight.add(state.numbers[i]);
-        }
+    }
+
+    private void reconnect(PackedState state) {
         for (int server = 1; server <= count; server++) {
             for (int peer = 1; peer <= count; peer++) {
                 boolean founders =
@@ -71,25 +114,20 @@ final class RecoveryCheck {
                     applyEvent(server, MoveKind.LOST.event(peer));
                 }
             }
+            if (state.awaitsConnection(server)) {
+                applyEvent(server, MoveKind.CONNECT.event(InitialState.LEADER));
+            }
             persistAll(server);
         }
         deliverAll();
-        long[] committed = servers.histories.value(state.history()).committed();
-        for (int round = 0; round < ROUNDS_PER_SERVER * count && failure == null; round++) {
-            heartbeats();
-            if (failure == null && hasRecovered(committed)) {
-                return null;
-            }
-            timeOut(1 + round % count);
-        }
-        fail("a fault-free continuation does not elect a leader that all servers follow");
-        return failure;
     }
 
     private void heartbeats() {
         for (int server = 1; server <= count && failure == null; server++) {
             if (server(server).isLeader()) {
                 applyEvent(server, MoveKind.HEARTBEAT.event());
+            } else if (servers.bounds.feature() == ModelFeature.QUIESCENCE) {
+                applyEvent(server, MoveKind.WAKE_CALL.event());
             }
             if (server(server).isDamaged()) {
                 applyEvent(server, MoveKind.RETRY.event());

@@ -138,7 +138,9 @@ final class ClusterVersionCheck implements Extension {
             return;
         }
         PeerMessage message = PeerCodec.decode(frame);
-        if (message instanceof PeerMessage.Progress) {
+        if (message instanceof PeerMessage.Progress
+                || message instanceof PeerMessage.Quiesce
+                || message instanceof PeerMessage.Wake) {
             return;
         }
         if (message instanceof PeerMessage.Repair) {
