@@ -15,6 +15,8 @@ module io.jangada.transport {
     requires jdk.unsupported;
 
     exports io.jangada.transport;
+    exports io.jangada.transport.internal.mux to
+            io.jangada.embedded;
     exports io.jangada.transport.internal.socket to
             io.jangada.embedded;
     exports io.jangada.transport.wire;

@@ -118,7 +118,9 @@ public final class GrpcTransport implements Transport {
         this.loops = TransportLoops.of(sockets);
         this.warnings =
                 new RateLimitedLog(
-                        System.getLogger(GrpcTransport.class.getName()), loops::runOffRaftLoop);
+                        System.getLogger(GrpcTransport.class.getName()),
+                        loops::runOffRaftLoop,
+                        sockets.logPrefix());
         this.bootGuard = bootGuard;
         this.settings = settings;
         this.peers = new PeerDirectory(settings, warnings, host.clock()::now);

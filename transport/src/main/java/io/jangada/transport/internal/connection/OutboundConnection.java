@@ -23,6 +23,7 @@ import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.codec.PeerMessages;
 import io.jangada.transport.internal.codec.PeerProtocol;
 import io.jangada.transport.internal.handshake.BootExchange;
+import io.jangada.transport.internal.handshake.FoundingExchange;
 import io.jangada.transport.internal.handshake.HandshakeErrors;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
@@ -30,6 +31,7 @@ import io.jangada.transport.internal.socket.GrpcVersions;
 import io.jangada.transport.internal.socket.HostResolver;
 import io.jangada.transport.internal.socket.TransportHost;
 import io.jangada.transport.internal.socket.UnaryCall;
+import io.jangada.transport.internal.socket.WaitingStream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +75,11 @@ public final class OutboundConnection {
     private final ScheduledExecutorService socketLoop;
     private final SendQueue queue;
 
-    private List<Address> addresses = List.of();
+    /** See {@link io.jangada.transport.internal.socket.TransportSockets#isShared}. */
+    private final boolean shared;
+
+    private final long createdNanos;
+
     private @Nullable Future<?> reconnect;
     private int attempts;
     private int consecutiveFailures;
@@ -82,6 +88,10 @@ public final class OutboundConnection {
 
     // Read by the socket's loop.
     private volatile @Nullable Attempt attempt;
+    private volatile List<Address> addresses = List.of();
+
+    /** Whether the founding guard may still wait for an outcome of this connection's hellos. */
+    private volatile boolean awaitedByFounder;
 
     // Read by the thread that closes the transport.
     private volatile @Nullable ManagedChannel lastChannel;
@@ -111,6 +121,9 @@ public final class OutboundConnection {
         this.loops = loops;
         this.socketLoop = loops.socketLoop(type);
         this.queue = new SendQueue(limits);
+        this.shared = loops.sockets().isShared();
+        this.createdNanos = host.clock().now();
+        this.awaitedByFounder = type == ConnectionType.CONTROL;
     }
 
     /** Queues a frame, and returns false if it was dropped. May be called on any thread. */
@@ -272,9 +285,20 @@ public final class OutboundConnection {
         }
         attempt = next;
         lastChannel = next.channel;
-        next.call.start(next, hello());
+        next.call.start(next, shared ? new Metadata() : hello());
         next.call.request(1);
-        schedule(next::onConnectTimeout, limits.connectTimeout().toNanos());
+        if (!shared) {
+            schedule(next::onConnectTimeout, limits.connectTimeout().toNanos());
+        }
+    }
+
+    /** A shared connection logs its ups and downs once for all groups. */
+    private Level routineLevel() {
+        return shared ? Level.DEBUG : Level.INFO;
+    }
+
+    private boolean isAfterFounderWait(long nanos) {
+        return nanos - createdNanos >= FoundingExchange.FOUNDER_WAIT.toNanos();
     }
 
     private Metadata hello() {
@@ -309,14 +333,19 @@ public final class OutboundConnection {
         current.accepted = true;
         refused = false;
         helloExchange.boots().onAccepted(peer);
+        if (shared) {
+            queue.setBudget(current.call.getAttributes().get(WaitingStream.BUDGET));
+        }
         queue.open(); // before the peer counts as connected
         runOnSocketLoop(this::drain);
         if (type.carriesRaftMessages()) {
             counters.activeOut.incrementAndGet();
         }
-        LOG.log(Level.INFO, "connected to peer {0} at {1}, {2}", peer, current, type);
+        LOG.log(routineLevel(), "connected to peer {0} at {1}, {2}", peer, current, type);
         if (type == ConnectionType.CONTROL) {
-            measureRoundTrip(current);
+            if (!shared) {
+                measureRoundTrip(current);
+            }
             helloExchange.founding().onAccepted(peer);
         }
     }
@@ -387,6 +416,9 @@ public final class OutboundConnection {
 
     private void reportToFoundingGuard(Attempt ended, Status status, Metadata trailers) {
         String description = String.valueOf(status.getDescription());
+        if (ended.accepted || isAfterFounderWait(ended.startNanos)) {
+            awaitedByFounder = false;
+        }
         if (!refused) {
             helloExchange.founding().onUnreachable(peer, host.clock().now() - ended.startNanos);
         } else if (helloExchange.isCredible(peer, ended.address)) {
@@ -414,11 +446,15 @@ public final class OutboundConnection {
                 : String.valueOf(status.getDescription());
     }
 
+    /** Says in one line why a connection to {@code address} has failed. */
+    public static String describeFailure(Status status, Address address) {
+        return HostResolver.isUnknownHost(status)
+                ? HostResolver.describeUnknownHost(address)
+                : RateLimitedLog.sanitize(describe(status));
+    }
+
     private void logFailure(Attempt current, Status status) {
-        String reason =
-                HostResolver.isUnknownHost(status)
-                        ? HostResolver.describeUnknownHost(current.address)
-                        : RateLimitedLog.sanitize(describe(status));
+        String reason = describeFailure(status, current.address);
         String where = peer + " at " + current + ", " + type + ": ";
         if (isOutOfMemory(status.getCause())) {
             // gRPC has swallowed the error. Logging it as the cause makes a server stop.
@@ -432,7 +468,7 @@ public final class OutboundConnection {
             warnOfLastingFailure(
                     reason, "refused by peer " + where + HandshakeErrors.forRefused(reason));
         } else if (current.accepted) {
-            LOG.log(Level.INFO, "lost the connection to peer " + where + reason);
+            LOG.log(routineLevel(), "lost the connection to peer " + where + reason);
         } else if (isUntrustedCertificate(status)) {
             warnOfLastingFailure(
                     reason,
@@ -442,11 +478,11 @@ public final class OutboundConnection {
                             + "; check that peer's certificate, and the CA that this member"
                             + " trusts");
         } else if (consecutiveFailures == 0) {
-            LOG.log(Level.INFO, "cannot connect to peer " + where + reason);
+            LOG.log(routineLevel(), "cannot connect to peer " + where + reason);
         }
     }
 
-    private static boolean isUntrustedCertificate(Status status) {
+    public static boolean isUntrustedCertificate(Status status) {
         return status.getCause() instanceof SSLHandshakeException failure
                 && failure.getCause() instanceof CertificateException;
     }
@@ -454,7 +490,7 @@ public final class OutboundConnection {
     /** All connections to the peer fail alike, so one line stands for them. */
     private void warnOfLastingFailure(String reason, String line) {
         if (warnings.tryReport(peer + ": " + reason)) {
-            LOG.log(Level.WARNING, line);
+            LOG.log(Level.WARNING, loops.sockets().logPrefix() + line);
         }
     }
 
@@ -470,17 +506,17 @@ public final class OutboundConnection {
      * Returns a random delay between half of {@code wait} and all of it, so that members do not
      * reconnect in lockstep.
      */
-    private static long jittered(Duration wait) {
+    public static long jittered(Duration wait) {
         long nanos = wait.toNanos();
         return nanos / 2 + ThreadLocalRandom.current().nextLong(nanos / 2 + 1);
     }
 
     /** One connection attempt, and the stream that it opens if it succeeds. */
-    private final class Attempt extends ClientCall.Listener<FrameBatch> {
+    private final class Attempt extends ClientCall.Listener<FrameBatch> implements WaitingStream {
         private final Address address;
         private final ManagedChannel channel;
         private final ClientCall<FrameBatch, FrameBatch> call;
-        private final long startNanos = host.clock().now();
+        private volatile long startNanos = host.clock().now();
         private volatile boolean accepted;
         private boolean timedOut;
 
@@ -490,7 +526,29 @@ public final class OutboundConnection {
         Attempt(Address address) {
             this.address = address;
             this.channel = loops.sockets().newPeerChannel(settings, address, socketLoop);
-            this.call = channel.newCall(PeerProtocol.FRAMES, CallOptions.DEFAULT);
+            this.call =
+                    channel.newCall(
+                            PeerProtocol.FRAMES,
+                            CallOptions.DEFAULT.withOption(WaitingStream.OPTION, this));
+        }
+
+        @Override
+        public ConnectionType type() {
+            return type;
+        }
+
+        @Override
+        public Metadata buildHello() {
+            startNanos = host.clock().now();
+            return hello();
+        }
+
+        @Override
+        public boolean onUnreachable(long attemptNanos) {
+            if (awaitedByFounder) {
+                startNanos = host.clock().now() - attemptNanos;
+            }
+            return addresses.size() > 1 || (awaitedByFounder && isAfterFounderWait(startNanos));
         }
 
         /** Whether the connection lasted long enough to reset the backoff. */

@@ -291,7 +291,7 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
     }
 
     /** The caller's certificate, or null if none is required. */
-    private static @Nullable X509Certificate peerCertificate(ServerCall<?, ?> call) {
+    public static @Nullable X509Certificate peerCertificate(ServerCall<?, ?> call) {
         SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
         try {
             return session == null ? null : (X509Certificate) session.getPeerCertificates()[0];

@@ -2,6 +2,9 @@ package io.jangada.transport.internal.connection;
 
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.internal.codec.EncodedFrame;
+import io.jangada.transport.internal.socket.QueueBudget;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,6 +25,10 @@ final class SendQueue {
     private final TransportLimits limits;
     private final ArrayDeque<EncodedFrame> frames = new ArrayDeque<>();
     private long queuedBytes;
+
+    /** Null unless the connection is shared with other groups. */
+    private @Nullable QueueBudget budget;
+
     // Also read without the lock, to avoid encoding a frame that would be dropped.
     private volatile boolean open;
     // True while a drain is scheduled or is waiting for the connection to become ready.
@@ -51,7 +58,8 @@ final class SendQueue {
     synchronized OfferResult offer(EncodedFrame encoded) {
         if (!open
                 || frames.size() >= limits.bufferFramesMax()
-                || (!frames.isEmpty() && queuedBytes + encoded.bytes() > limits.bufferBytesMax())) {
+                || (!frames.isEmpty() && queuedBytes + encoded.bytes() > limits.bufferBytesMax())
+                || (budget != null && !budget.tryReserve(encoded.bytes(), queuedBytes))) {
             return OfferResult.DROPPED;
         }
         frames.add(encoded);
@@ -97,13 +105,25 @@ final class SendQueue {
             batch.add(next);
             batchBytes += next.bytes();
         }
-        queuedBytes -= batchBytes;
+        release(batchBytes);
         drainScheduled = !frames.isEmpty();
         return new PolledBatch(batch, batchBytes, drainScheduled);
     }
 
     boolean isOpen() {
         return open;
+    }
+
+    private void release(long bytes) {
+        queuedBytes -= bytes;
+        if (budget != null) {
+            budget.release(bytes);
+        }
+    }
+
+    /** Also charges the frames to {@code shared}. The queue must be closed. */
+    synchronized void setBudget(@Nullable QueueBudget shared) {
+        budget = shared;
     }
 
     synchronized void open() {
@@ -117,7 +137,7 @@ final class SendQueue {
     synchronized int close() {
         int dropped = frames.size();
         frames.clear();
-        queuedBytes = 0;
+        release(queuedBytes);
         open = false;
         drainScheduled = false;
         return dropped;

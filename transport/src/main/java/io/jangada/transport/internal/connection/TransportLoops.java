@@ -24,7 +24,7 @@ public record TransportLoops(
 
     public static TransportLoops of(TransportSockets sockets) {
         return new TransportLoops(
-                sockets, sockets.raftLoop(), sockets.nextEventLoop(), sockets.nextEventLoop());
+                sockets, sockets.raftLoop(), sockets.nextEventLoop(), sockets.snapshotLoop());
     }
 
     /** Returns the loop that owns the sockets of the outbound connections of {@code type}. */

@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  */
 public final class FoundingExchange {
     /** How long a founder keeps trying another founder that it cannot reach. */
-    private static final Duration FOUNDER_WAIT = Duration.ofSeconds(3);
+    public static final Duration FOUNDER_WAIT = Duration.ofSeconds(3);
 
     private static final Duration ERROR_INTERVAL = Duration.ofSeconds(10);
 

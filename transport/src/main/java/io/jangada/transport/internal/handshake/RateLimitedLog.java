@@ -24,6 +24,7 @@ public final class RateLimitedLog {
     private final long intervalNanos;
     private final LongSupplier clock;
     private final Executor writer;
+    private final String prefix;
 
     /** When each lasting condition was last logged, oldest first. */
     private final LinkedHashMap<String, Long> conditions = new LinkedHashMap<>();
@@ -32,12 +33,12 @@ public final class RateLimitedLog {
     private long suppressed;
 
     public RateLimitedLog(Logger log) {
-        this(log, Runnable::run);
+        this(log, Runnable::run, "");
     }
 
     /** {@code writer} runs the calls of the logger, which may block. */
-    public RateLimitedLog(Logger log, Executor writer) {
-        this(log, Level.WARNING, Duration.ofSeconds(1), System::nanoTime, writer);
+    public RateLimitedLog(Logger log, Executor writer, String prefix) {
+        this(log, Level.WARNING, Duration.ofSeconds(1), System::nanoTime, writer, prefix);
     }
 
     RateLimitedLog(Logger log, Level level, Duration interval) {
@@ -45,11 +46,17 @@ public final class RateLimitedLog {
     }
 
     RateLimitedLog(Logger log, Level level, Duration interval, LongSupplier clock) {
-        this(log, level, interval, clock, Runnable::run);
+        this(log, level, interval, clock, Runnable::run, "");
     }
 
     private RateLimitedLog(
-            Logger log, Level level, Duration interval, LongSupplier clock, Executor writer) {
+            Logger log,
+            Level level,
+            Duration interval,
+            LongSupplier clock,
+            Executor writer,
+            String prefix) {
+        this.prefix = prefix;
         this.writer = writer;
         this.clock = clock;
         this.log = log;
@@ -98,7 +105,7 @@ public final class RateLimitedLog {
                 suppressedBefore == 0
                         ? ""
                         : " (" + suppressedBefore + " earlier warnings were suppressed)";
-        writer.execute(() -> log.log(level, sanitize(line) + tail));
+        writer.execute(() -> log.log(level, prefix + sanitize(line) + tail));
     }
 
     /**

@@ -87,12 +87,17 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
 
     @Override
     public Server newServer(TransportSettings settings, ServerServiceDefinition service) {
+        return configureServer(settings).addService(service).build();
+    }
+
+    /** Returns a builder that lacks only the services. */
+    public ServerBuilder<?> configureServer(TransportSettings settings) {
         ServerBuilder<?> server = GrpcSockets.serverBuilder(settings, this);
         if (settings.listen().getFirst().tls()) {
             // gRPC computes TLS handshakes on the server's executor, which the calls leave again.
             server.executor(loops).callExecutor(ShadedPeerSockets::directCallExecutor);
         }
-        return server.addService(service).build();
+        return server;
     }
 
     @Override

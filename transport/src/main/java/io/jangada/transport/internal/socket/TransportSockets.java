@@ -36,6 +36,29 @@ public interface TransportSockets {
     /** Returns the other event loops in turn. */
     ScheduledExecutorService nextEventLoop();
 
+    /** The event loop of the outbound snapshot connections. A transport asks once. */
+    default ScheduledExecutorService snapshotLoop() {
+        return nextEventLoop();
+    }
+
+    /**
+     * Whether many groups share the connections. These then connect, time out and log by
+     * themselves, and each stream of frames must be a {@link WaitingStream}.
+     */
+    default boolean isShared() {
+        return false;
+    }
+
+    /** Whether a stream fails once its peer has been silent for about an election timeout. */
+    default boolean detectsSilentPeers() {
+        return false;
+    }
+
+    /** Precedes the transport's warnings, to tell the groups of one host apart. */
+    default String logPrefix() {
+        return "";
+    }
+
     boolean isInEventLoop(ScheduledExecutorService loop);
 
     /** Returns a server that is not started yet. */

@@ -1,0 +1,104 @@
+package io.jangada.transport.internal.mux;
+
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.jangada.raft.Malformed;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Accepts the links of other hosts, and knows the groups that they may call. */
+final class InboundLinks implements ServerCallHandler<PacketBatch, PacketBatch> {
+    private final LinkContext context;
+    private final OutboundLinks outbound;
+    private final Set<InboundLink> links = new LinkedHashSet<>();
+
+    // Written by the threads that start and close the groups and the host.
+    private final Map<Long, VirtualServer> groups = new ConcurrentHashMap<>();
+    private volatile @Nullable VirtualServer hostServer;
+
+    InboundLinks(LinkContext context, OutboundLinks outbound) {
+        this.context = context;
+        this.outbound = outbound;
+    }
+
+    void setHostService(ServerServiceDefinition service) {
+        hostServer = new VirtualServer(this, 0, service);
+    }
+
+    @Nullable VirtualServer serverOf(long group, String method) {
+        return method.equals(LinkProtocol.REQUEST.getFullMethodName())
+                ? hostServer
+                : groups.get(group);
+    }
+
+    /** May be called on any thread. The announcement follows every refusal of that group. */
+    void register(VirtualServer server) throws IOException {
+        if (groups.putIfAbsent(server.group, server) != null) {
+            throw new IOException("this host already runs group " + server.group);
+        }
+        context.queueOnLoop(() ->
+                links.forEach(
+                        link -> link.send(Packet.of(Packet.Kind.GROUP_STARTED, server.group))));
+    }
+
+    /** May be called on any thread. */
+    void unregister(VirtualServer server) {
+        if (groups.remove(server.group, server)) {
+            context.queueOnLoop(() -> {
+                server.abortCalls();
+                outbound.forEach(link -> link.forgetUnknownGroup(server.group));
+            });
+        }
+    }
+
+    @Override
+    public ServerCall.Listener<PacketBatch> startCall(
+            ServerCall<PacketBatch, PacketBatch> call, Metadata headers) {
+        try {
+            LinkHello hello = LinkHello.verify(headers, context.settings.cluster());
+            InboundLink link = new InboundLink(context, this, call);
+            context.queueOnLoop(() -> accept(link, hello));
+            return link.newListener();
+        } catch (Malformed refusal) {
+            context.warnings.warn(
+                    refusal.what(),
+                    "refused the host at %s: %s"
+                            .formatted(
+                                    call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+                                    refusal.what()));
+            return LinkProtocol.refuse(
+                    call, Status.FAILED_PRECONDITION.withDescription(refusal.what()));
+        }
+    }
+
+    private void accept(InboundLink link, LinkHello hello) {
+        if (links.size() == context.settings.limits().connectionsMax()) {
+            link.end(
+                    Status.RESOURCE_EXHAUSTED.withDescription(
+                            "the host already has " + links.size() + " links"));
+            return;
+        }
+        links.add(link);
+        link.accept(hello);
+        outbound.forEach(OutboundLink::connectEarly); // The caller may be a host that was down.
+    }
+
+    void remove(InboundLink link) {
+        links.remove(link);
+    }
+
+    void tick() {
+        List.copyOf(links).forEach(LinkEnd::tick);
+    }
+}

@@ -1,0 +1,129 @@
+package io.jangada.transport.internal.mux;
+
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.jangada.raft.ServerId;
+import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.handshake.RateLimitedLog;
+import io.jangada.transport.internal.socket.QueueBudget;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * What all links of a host share: the settings, the threads, the budget and the log. Thread-safe.
+ */
+final class LinkContext {
+    /** Each end of a link sends a heartbeat at every tick. */
+    static final int TICKS_PER_ELECTION_TIMEOUT = 4;
+
+    private static final Logger LOG = System.getLogger(SharedSockets.class.getName());
+
+    final SharedSockets.Settings settings;
+    final TransportSettings socketSettings;
+    final ShadedPeerSockets sockets;
+    final ScheduledExecutorService loop;
+    final RateLimitedLog warnings = new RateLimitedLog(LOG, this::runOffLoop, "");
+
+    private final Executor otherLoop;
+    private final AtomicLong freeBytes;
+
+    LinkContext(SharedSockets.Settings settings) {
+        this.settings = settings;
+        // The sockets read only the addresses, the certificates and the limits.
+        this.socketSettings =
+                new TransportSettings(
+                        new ServerId(1),
+                        settings.listen(),
+                        new TreeMap<>(),
+                        0,
+                        1,
+                        "",
+                        settings.tls(),
+                        settings.limits());
+        this.sockets = new ShadedPeerSockets();
+        this.loop = sockets.raftLoop();
+        this.otherLoop = sockets.nextEventLoop();
+        this.freeBytes = new AtomicLong(budgetBytes());
+    }
+
+    /** The size of the largest message of a virtual call. */
+    int bodyBytesMax() {
+        return Math.max(
+                PeerProtocol.messageBytesMax(settings.limits()), SharedSockets.REQUEST_BYTES_MAX);
+    }
+
+    /** A message counts for its queue, its link and the host. */
+    long budgetBytes() {
+        return Math.max(settings.queuedBytesMax(), 3L * (bodyBytesMax() + PacketBatch.BYTES_MAX));
+    }
+
+    long queuedBytes() {
+        return budgetBytes() - freeBytes.get();
+    }
+
+    QueueBudget newBudget() {
+        return new QueueBudget(freeBytes);
+    }
+
+    Metadata hello(ConnectionType type) {
+        int millis = (int) Math.min(settings.electionTimeout().toMillis(), Integer.MAX_VALUE);
+        return new LinkHello(LinkHello.VERSION, settings.cluster(), type, millis).toHeaders();
+    }
+
+    long tickNanos() {
+        return settings.electionTimeout().toNanos() / TICKS_PER_ELECTION_TIMEOUT;
+    }
+
+    /** The ticks in {@code timeout}, or in the election timeout if that is longer. */
+    long ticksIn(Duration timeout) {
+        return Math.max(TICKS_PER_ELECTION_TIMEOUT, Math.ceilDiv(timeout.toNanos(), tickNanos()));
+    }
+
+    /** Runs the task at once if the caller is the Raft thread. Returns false if that has ended. */
+    boolean runOnLoop(Runnable task) {
+        if (!sockets.isInEventLoop(loop)) {
+            return queueOnLoop(task);
+        }
+        task.run();
+        return true;
+    }
+
+    boolean queueOnLoop(Runnable task) {
+        try {
+            loop.execute(task);
+            return true;
+        } catch (RejectedExecutionException closed) {
+            return false;
+        }
+    }
+
+    /** Runs tasks in order on another thread, or on the caller once that has ended. */
+    void runOffLoop(Runnable task) {
+        try {
+            otherLoop.execute(task);
+        } catch (RejectedExecutionException closed) {
+            task.run();
+        }
+    }
+
+    void log(Level level, String line) {
+        runOffLoop(() -> LOG.log(level, RateLimitedLog.sanitize(line)));
+    }
+
+    /** Logs what a group's code threw, and returns the status that ends only its call. */
+    Status onCallFailed(long group, RuntimeException failure) {
+        String reason = "a call of group " + group + " failed: " + failure;
+        warnings.warn(reason);
+        return Status.UNKNOWN.withDescription(reason);
+    }
+}

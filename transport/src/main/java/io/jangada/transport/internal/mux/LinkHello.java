@@ -1,0 +1,54 @@
+package io.jangada.transport.internal.mux;
+
+import io.grpc.Metadata;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Malformed;
+import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.codec.ProtoReader;
+import io.jangada.transport.internal.codec.ProtoWriter;
+import io.jangada.transport.internal.handshake.RateLimitedLog;
+
+/** The header with which each end of a link introduces itself. */
+record LinkHello(int version, String cluster, ConnectionType type, int electionTimeoutMillis) {
+    static final int VERSION = 1;
+
+    private static final Metadata.Key<byte[]> HEADER =
+            Metadata.Key.of("jangada-link-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
+    Metadata toHeaders() {
+        ProtoWriter out =
+                new ProtoWriter()
+                        .uint32(1, version)
+                        .string(2, cluster)
+                        .uint32(3, type.code())
+                        .uint32(4, electionTimeoutMillis);
+        Metadata headers = new Metadata();
+        headers.put(HEADER, out.toBytes().toArray());
+        return headers;
+    }
+
+    /** Returns the other end's hello, or throws unless it has this version and {@code cluster}. */
+    static LinkHello verify(Metadata headers, String cluster) throws Malformed {
+        byte[] bytes = headers.get(HEADER);
+        if (bytes == null) {
+            throw new Malformed("the link has no hello header");
+        }
+        ProtoReader in = new ProtoReader(Bytes.copyOf(bytes));
+        if (in.uint32(1) != VERSION) {
+            throw new Malformed(
+                    "the hosts use the link formats %s and %s; upgrade the older host"
+                            .formatted(VERSION, in.uint32(1)));
+        }
+        if (!in.string(2).equals(cluster)) {
+            throw new Malformed(
+                    RateLimitedLog.sanitize(
+                            "the hosts belong to different clusters, '%s' and '%s'; check the address and the cluster's name"
+                                    .formatted(cluster, in.string(2))));
+        }
+        ConnectionType type = ConnectionType.ofCode(in.uint32(3));
+        if (type == null) {
+            throw new Malformed("connection type " + in.uint32(3) + " is unknown");
+        }
+        return new LinkHello(VERSION, cluster, type, in.uint32(4));
+    }
+}

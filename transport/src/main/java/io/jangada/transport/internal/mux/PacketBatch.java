@@ -1,0 +1,126 @@
+package io.jangada.transport.internal.mux;
+
+import io.grpc.Drainable;
+import io.grpc.KnownLength;
+import io.grpc.MethodDescriptor;
+import io.jangada.raft.Malformed;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One gRPC message on a link.
+ *
+ * @param defect why a received message cannot be parsed; it then has no packets
+ */
+record PacketBatch(List<Packet> packets, @Nullable String defect) {
+    /** A larger packet is sent alone. */
+    static final int BYTES_MAX = 256 << 10;
+
+    static final int PACKETS_MAX = 4096;
+
+    enum Marshaller implements MethodDescriptor.Marshaller<PacketBatch> {
+        INSTANCE;
+
+        @Override
+        public InputStream stream(PacketBatch batch) {
+            return new DrainablePackets(batch.packets());
+        }
+
+        @Override
+        public PacketBatch parse(InputStream stream) {
+            try {
+                return new PacketBatch(read(stream), null);
+            } catch (Malformed malformed) {
+                return new PacketBatch(List.of(), malformed.what());
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        }
+
+        /** Each body gets its own array, so that a cached entry pins no other group's bytes. */
+        private static List<Packet> read(InputStream stream) throws IOException, Malformed {
+            List<Packet> packets = new ArrayList<>();
+            byte[] header = new byte[Packet.HEADER_BYTES];
+            ByteBuffer fields = ByteBuffer.wrap(header);
+            while (stream.available() > 0) {
+                if (packets.size() == PACKETS_MAX) {
+                    throw new Malformed("a message has more than " + PACKETS_MAX + " packets");
+                }
+                if (stream.readNBytes(header, 0, header.length) < header.length) {
+                    throw new Malformed("a packet header is truncated");
+                }
+                Packet.Kind kind = Packet.Kind.ofCode(fields.clear().get());
+                long id = fields.getLong();
+                int length = fields.getInt();
+                if (length < 0 || length > stream.available()) {
+                    throw new Malformed("a packet has an invalid length of " + length + " bytes");
+                }
+                byte[] body = new byte[length];
+                if (stream.readNBytes(body, 0, length) < length) {
+                    throw new Malformed("a packet is truncated");
+                }
+                packets.add(Packet.of(kind, id, body));
+            }
+            return packets;
+        }
+    }
+
+    /** Serializes the packets while gRPC drains it into the socket's buffer. */
+    private static final class DrainablePackets extends InputStream
+            implements KnownLength, Drainable {
+        private final List<Packet> packets;
+        private int bytes;
+
+        DrainablePackets(List<Packet> packets) {
+            this.packets = packets;
+            for (Packet packet : packets) {
+                bytes += packet.wireBytes();
+            }
+        }
+
+        @Override
+        public int available() {
+            return bytes;
+        }
+
+        @Override
+        public int drainTo(OutputStream target) throws IOException {
+            byte[] header = new byte[Packet.HEADER_BYTES];
+            ByteBuffer fields = ByteBuffer.wrap(header);
+            for (Packet packet : packets) {
+                fields.clear()
+                        .put((byte) packet.kind().code)
+                        .putLong(packet.id())
+                        .putInt(packet.bodyBytes());
+                target.write(header);
+                if (packet.body() instanceof Drainable body) {
+                    body.drainTo(target);
+                } else {
+                    packet.body().transferTo(target);
+                }
+            }
+            int drained = bytes;
+            bytes = 0;
+            return drained;
+        }
+
+        /** Never called: gRPC uses {@code drainTo} when compression is off. */
+        @Override
+        public int read() {
+            throw new UnsupportedOperationException("packets support only drainTo, not read");
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int length) {
+            return read();
+        }
+    }
+}

@@ -1,0 +1,213 @@
+package io.jangada.transport.internal.mux;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultEventExecutorGroup;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
+import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutorGroup;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Check;
+import io.jangada.transport.Address;
+import io.jangada.transport.PeerSockets;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.TransportLimits;
+import io.jangada.transport.internal.socket.GrpcVersions;
+import io.jangada.transport.internal.socket.TransportSockets;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The port, threads and connections that all groups of a host share. Each group's transport makes
+ * virtual calls, which travel on one link for each other host and connection type. Thread-safe.
+ */
+public final class SharedSockets implements AutoCloseable {
+    /** The most bytes in a request between hosts, and in its response. */
+    public static final int REQUEST_BYTES_MAX = 4 << 20;
+
+    /** Several, so that the file system can combine the fsyncs of different groups' handshakes. */
+    private static final int HANDSHAKE_THREADS = 4;
+
+    /** For the clients of the extra services. A link is one call. */
+    private static final int CALLS_PER_CONNECTION_MAX = 1024;
+
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final LinkContext context;
+    private final OutboundLinks outbound;
+    private final InboundLinks inbound;
+    private final List<EventExecutor> handshakeLoops = new ArrayList<>();
+    private final EventExecutorGroup handshakeThreads;
+
+    private @Nullable Server server;
+    private boolean closed;
+
+    /**
+     * @param cluster hosts with different names refuse each other
+     * @param listen resolved addresses; at least one
+     * @param electionTimeout a link fails when it is silent for this long; at least 1 ms
+     * @param limits those of the groups' transports
+     * @param queuedBytesMax the most bytes that all groups queue together; it is raised to about
+     *     three of the largest messages
+     */
+    public record Settings(
+            String cluster,
+            List<Address> listen,
+            @Nullable PeerTls tls,
+            Duration electionTimeout,
+            TransportLimits limits,
+            long queuedBytesMax) {
+        public Settings {
+            listen = List.copyOf(listen);
+            Check.that(
+                    electionTimeout.toMillis() > 0,
+                    "electionTimeout must be at least 1 ms, was " + electionTimeout);
+        }
+    }
+
+    /** Groups may start and call others at once, and can be called after {@link #start}. */
+    public SharedSockets(Settings settings) {
+        context = new LinkContext(settings);
+        outbound = new OutboundLinks(context);
+        inbound = new InboundLinks(context, outbound);
+        handshakeThreads =
+                new DefaultEventExecutorGroup(
+                        HANDSHAKE_THREADS,
+                        new DefaultThreadFactory(PeerSockets.THREAD_NAME + "-handshake", true));
+        handshakeThreads.forEach(handshakeLoops::add);
+        // At a fixed rate, the ticks would catch up after a pause before any socket is read.
+        var unused =
+                context.loop.scheduleWithFixedDelay(
+                        this::tick, context.tickNanos(), context.tickNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /**
+     * Opens the port.
+     *
+     * @param extraServices run on the Raft thread, so they must not block
+     * @throws IOException if an address cannot be bound; the caller still has to {@link #close}
+     */
+    public synchronized void start(
+            HostRequestHandler handler, List<ServerServiceDefinition> extraServices)
+            throws IOException {
+        Check.that(server == null && !closed, "the sockets were already started or closed");
+        inbound.setHostService(HostRequests.service(context, handler));
+        try {
+            NettyServerBuilder builder =
+                    (NettyServerBuilder) context.sockets.configureServer(context.socketSettings);
+            builder.maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
+                    .maxInboundMessageSize(Packet.HEADER_BYTES + context.bodyBytesMax())
+                    .addService(
+                            ServerServiceDefinition.builder(LinkProtocol.SERVICE)
+                                    .addMethod(LinkProtocol.LINK, inbound)
+                                    .build())
+                    .addService(LinkProtocol.refusePlainMembers());
+            extraServices.forEach(builder::addService);
+            server = builder.build().start();
+        } catch (IOException failure) {
+            throw new IOException(
+                    "cannot listen for peers on " + context.settings.listen(), failure);
+        } catch (LinkageError failure) {
+            throw GrpcVersions.incompatible(failure);
+        }
+    }
+
+    /**
+     * Returns sockets for a transport or the seed calls of {@code group}. They hold no resource.
+     */
+    public TransportSockets forGroup(long group) {
+        return new GroupSockets(
+                group,
+                outbound,
+                inbound,
+                handshakeLoops.get(Math.floorMod(group, HANDSHAKE_THREADS)));
+    }
+
+    /** The event loop of all links. Nothing on it may block. */
+    public ScheduledExecutorService raftLoop() {
+        return context.loop;
+    }
+
+    /**
+     * Sends a request to the {@link HostRequestHandler} of a host, at most once. The future
+     * completes on an event loop, so its dependents must not block. It fails with an {@link
+     * IOException}, whose cause has the gRPC status {@code ABORTED} if the handler failed.
+     */
+    public CompletableFuture<Bytes> ask(Address host, Bytes request, Duration timeout) {
+        return HostRequests.ask(outbound, host, request, timeout);
+    }
+
+    /** The bytes that wait in the queues of all groups and links. */
+    public long queuedBytes() {
+        return context.queuedBytes();
+    }
+
+    void tick() {
+        try {
+            outbound.tick();
+            inbound.tick();
+        } catch (RuntimeException | OutOfMemoryError failure) {
+            // A periodic task that throws never runs again.
+            context.warnings.warn("cannot send heartbeats to other hosts: " + failure);
+        }
+    }
+
+    /** Fails all calls, frees the port and ends the threads, none of which may be the caller. */
+    @Override
+    public synchronized void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        if (server != null) {
+            server.shutdownNow();
+        }
+        long nanos = CLOSE_TIMEOUT.toNanos();
+        boolean ended = closeLinks(nanos);
+        ended &=
+                handshakeThreads
+                        .shutdownGracefully(0, nanos, TimeUnit.NANOSECONDS)
+                        .awaitUninterruptibly(nanos, TimeUnit.NANOSECONDS);
+        ended &= context.sockets.shutdown(CLOSE_TIMEOUT);
+        if (!ended) {
+            context.warnings.warn(
+                    "the links to other hosts did not close within "
+                            + CLOSE_TIMEOUT.toSeconds()
+                            + " s");
+        }
+    }
+
+    /** Waits, because Netty logs an error for a channel whose event loop ends before it. */
+    private boolean closeLinks(long timeoutNanos) {
+        long deadlineNanos = System.nanoTime() + timeoutNanos;
+        try {
+            boolean ended = true;
+            for (ManagedChannel channel :
+                    context.loop.submit(outbound::close).get(timeoutNanos, TimeUnit.NANOSECONDS)) {
+                ended &=
+                        channel.awaitTermination(
+                                deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            }
+            return (server == null || server.awaitTermination(timeoutNanos, TimeUnit.NANOSECONDS))
+                    && ended;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException | TimeoutException | RejectedExecutionException stuck) {
+            return false;
+        }
+    }
+}

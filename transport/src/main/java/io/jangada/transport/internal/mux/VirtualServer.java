@@ -1,0 +1,71 @@
+package io.jangada.transport.internal.mux;
+
+import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** A group's service on its host's port. It owns no socket, and so terminates at once. */
+final class VirtualServer extends Server {
+    final long group;
+    final ServerServiceDefinition service;
+    final List<VirtualServerCall<?, ?>> calls = new ArrayList<>();
+
+    private final InboundLinks links;
+    private final CompletableFuture<Boolean> terminated = new CompletableFuture<>();
+
+    VirtualServer(InboundLinks links, long group, ServerServiceDefinition service) {
+        this.links = links;
+        this.group = group;
+        this.service = service;
+    }
+
+    @Override
+    public Server start() throws IOException {
+        links.register(this);
+        return this;
+    }
+
+    @Override
+    public Server shutdown() {
+        return shutdownNow();
+    }
+
+    @Override
+    public Server shutdownNow() {
+        links.unregister(this);
+        terminated.complete(true);
+        return this;
+    }
+
+    void abortCalls() {
+        Status closed =
+                Status.UNAVAILABLE.withDescription("the replica of group " + group + " has closed");
+        List.copyOf(calls).forEach(call -> call.abort(closed));
+    }
+
+    @Override
+    public boolean isShutdown() {
+        return terminated.isDone();
+    }
+
+    @Override
+    public boolean isTerminated() {
+        return terminated.isDone();
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) {
+        return terminated.isDone();
+    }
+
+    @Override
+    public void awaitTermination() {
+        terminated.join();
+    }
+}

@@ -1,0 +1,109 @@
+package io.jangada.transport.internal.mux;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import io.jangada.testing.Await;
+import io.jangada.transport.TestTransport;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+final class LinkEndTest {
+    private final LinkContext context =
+            new LinkContext(
+                    new SharedSockets.Settings(
+                            "ledger",
+                            List.of(TestTransport.loopback(0)),
+                            null,
+                            Duration.ofSeconds(1),
+                            TestTransport.LIMITS,
+                            0));
+    private final List<List<Long>> written = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Status> outcome = new CompletableFuture<>();
+    private volatile boolean writable = true;
+
+    private final LinkEnd link =
+            new LinkEnd(context, context.newBudget()) {
+                @Override
+                boolean isWritable() {
+                    return writable;
+                }
+
+                @Override
+                void write(PacketBatch batch) {
+                    written.add(batch.packets().stream().map(Packet::id).toList());
+                }
+
+                @Override
+                void requestNext() {}
+
+                @Override
+                void onPacket(Packet packet) {}
+
+                @Override
+                void onEnded(Status status) {
+                    outcome.complete(status);
+                }
+            };
+
+    @AfterEach
+    void stopLoops() {
+        context.sockets.shutdown(Await.TIMEOUT);
+    }
+
+    /** Sends like the drain of a group's queue. */
+    private void queueDrain(long group, int messages, int bytes) {
+        LinkEnd.Sender sender =
+                new LinkEnd.Sender() {
+                    private int left = messages;
+
+                    @Override
+                    public void onReady() {
+                        for (; left > 0 && link.requestTurn(this); left--) {
+                            link.send(Packet.of(Packet.Kind.MESSAGE, group, new byte[bytes]));
+                        }
+                    }
+                };
+        context.queueOnLoop(sender::onReady);
+    }
+
+    @Test
+    void writesOnePassOfAllGroupsAsOneMessage() {
+        context.queueOnLoop(() -> List.of(1, 2, 3).forEach(group -> queueDrain(group, 1, 100)));
+        Await.until(() -> !written.isEmpty());
+        assertThat(written).containsExactly(List.of(1L, 2L, 3L));
+    }
+
+    @Test
+    void congestedLinkServesItsGroupsInTurn() {
+        context.queueOnLoop(() -> {
+            queueDrain(1, 4, PacketBatch.BYTES_MAX);
+            queueDrain(2, 2, 100);
+        });
+        Await.until(() -> written.stream().mapToInt(List::size).sum() == 6);
+        assertThat(written.stream().flatMap(List::stream)).containsExactly(1L, 1L, 2L, 1L, 2L, 1L);
+    }
+
+    @Test
+    void endsWhenUnreadPacketsExceedTheBudget() {
+        writable = false;
+        context.queueOnLoop(() ->
+                link.send(Packet.of(Packet.Kind.CLOSE, 1, new byte[(int) context.budgetBytes()])));
+        Await.until(outcome::isDone);
+        assertThat(outcome.join().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        assertThat(context.queuedBytes()).isZero();
+    }
+
+    @Test
+    void endsOnAMalformedMessage() {
+        context.queueOnLoop(() -> link.receive(new PacketBatch(List.of(), "bad")));
+        Await.until(outcome::isDone);
+        assertThat(outcome.join().getDescription()).isEqualTo("bad");
+    }
+}

@@ -1,0 +1,77 @@
+package io.jangada.transport.internal.mux;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.Drainable;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.jangada.raft.Malformed;
+import io.jangada.transport.internal.codec.ConnectionType;
+
+import org.junit.jupiter.api.Test;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.util.HexFormat;
+import java.util.List;
+
+final class LinkFormatTest {
+    private static final String ID = "0000000000000007";
+
+    private static PacketBatch parse(String hex) {
+        return PacketBatch.Marshaller.INSTANCE.parse(
+                new ByteArrayInputStream(HexFormat.of().parseHex(hex)));
+    }
+
+    @Test
+    void keepsTheBytesOfAClose() throws Exception {
+        var key = Metadata.Key.of("jangada-x", Metadata.ASCII_STRING_MARSHALLER);
+        Metadata trailers = new Metadata();
+        trailers.put(key, "y");
+        Packet close = CallHeader.close(7, Status.ABORTED.withDescription("no"), trailers);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ((Drainable) PacketBatch.Marshaller.INSTANCE.stream(new PacketBatch(List.of(close), null)))
+                .drainTo(out);
+        String hex =
+                "06"
+                        + ID
+                        + "00000020000000000000000a000000026e6f000000096a616e676164612d780000000179";
+        assertThat(HexFormat.of().formatHex(out.toByteArray())).isEqualTo(hex);
+
+        CallHeader header = CallHeader.decode(parse(hex).packets().getFirst());
+        assertThat(header.status().asException()).hasMessage("ABORTED: no");
+        assertThat(header.metadata().get(key)).isEqualTo("y");
+    }
+
+    @Test
+    void rejectsMalformedMessages() {
+        String heartbeat = "01" + ID + "00000000";
+        assertThat(parse(heartbeat.repeat(PacketBatch.PACKETS_MAX)).defect()).isNull();
+        assertThat(parse(heartbeat.repeat(PacketBatch.PACKETS_MAX + 1)).defect())
+                .contains("more than 4096");
+        assertThat(parse(heartbeat + "01").defect()).contains("truncated");
+        assertThat(parse("09" + ID + "00000000").defect()).contains("kind 9");
+        assertThat(parse("04" + ID + "7fffffff").defect()).contains("invalid length");
+        assertThat(parse("04" + ID + "ffffffff").defect()).contains("invalid length");
+    }
+
+    @Test
+    void rejectsMalformedCallHeaders() {
+        String tooLong = ID + "00010000" + "61".repeat(1 << 16);
+        for (String body :
+                List.of("", ID + "7fffffff", ID + "00000000000000016100000000", tooLong)) {
+            Packet open = Packet.of(Packet.Kind.OPEN, 1, HexFormat.of().parseHex(body));
+            assertThatThrownBy(() -> CallHeader.decode(open)).isInstanceOf(Malformed.class);
+        }
+    }
+
+    @Test
+    void rejectsAnotherFormatVersion() {
+        Metadata newer = new LinkHello(2, "ledger", ConnectionType.CONTROL, 1000).toHeaders();
+        assertThatThrownBy(() -> LinkHello.verify(newer, "ledger"))
+                .hasMessageContaining("link formats 1 and 2");
+        assertThatThrownBy(() -> LinkHello.verify(new Metadata(), "ledger"))
+                .hasMessageContaining("no hello");
+    }
+}
