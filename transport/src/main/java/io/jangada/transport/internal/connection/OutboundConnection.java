@@ -195,7 +195,10 @@ public final class OutboundConnection {
         return refused;
     }
 
-    public long queuedBytes() {
+    /** Whether the peer has accepted the current stream. May be called on any thread. */
+public boolean isOpen() { return queue.isOpen(); }
+
+public long queuedBytes() {
         return queue.queuedBytes();
     }
 
