@@ -274,15 +274,18 @@ public final class GrpcTransport implements Transport {
     }
 
     @Override
-    public boolean detectsSilentPeers() { return sockets.detectsSilentPeers(); }
+    public boolean detectsSilentPeers() {
+        return sockets.detectsSilentPeers();
+    }
 
-@Override
-public boolean isUnreachable(ServerId peer) {
-OutboundConnection control = connection(ConnectionType.CONTROL, peer);
-return control == null || !control.isOpen(); }
+    @Override
+    public boolean isUnreachable(ServerId peer) {
+        OutboundConnection control = connection(ConnectionType.CONTROL, peer);
+        return control == null || !control.isOpen();
+    }
 
-@Override
-public boolean send(ServerId to, Frame frame) {
+    @Override
+    public boolean send(ServerId to, Frame frame) {
         ConnectionType type = ConnectionType.of(frame.message());
         OutboundConnection connection = connection(type, to);
         if (type == ConnectionType.SNAPSHOT && connection != null && connection.isRefused()) {

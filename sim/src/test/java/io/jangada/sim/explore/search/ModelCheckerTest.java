@@ -48,6 +48,9 @@ final class ModelCheckerTest {
                 "feature=repair entries=1 requests=2",
                 "feature=repair terms=2 requests=1",
                 "feature=founding requests=1",
+                "feature=quiescence entries=1 crashes=1 requests=1",
+                "feature=quiescence duplicates=1 heartbeats=2 requests=2",
+                "feature=quiescence terms=2 requests=2",
             })
     void stateCountMatchesRecordedOne(String text) {
         ModelBounds bounds = ModelBounds.parse(text);
@@ -85,6 +88,7 @@ final class ModelCheckerTest {
                     "feature=membership terms=2 requests=1",
                     "feature=snapshot crashes=1 requests=1",
                     "feature=read entries=1 heartbeats=1 requests=1",
+                    "feature=quiescence entries=1 crashes=1 requests=1",
                     "feature=failover terms=2 heartbeats=1 requests=1",
                     "feature=repair entries=1 requests=2",
                     "servers=3 terms=1 entries=1 duplicates=1",

@@ -196,9 +196,11 @@ public final class OutboundConnection {
     }
 
     /** Whether the peer has accepted the current stream. May be called on any thread. */
-public boolean isOpen() { return queue.isOpen(); }
+    public boolean isOpen() {
+        return queue.isOpen();
+    }
 
-public long queuedBytes() {
+    public long queuedBytes() {
         return queue.queuedBytes();
     }
 
