@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** A channel to one group on another host. It owns no socket, and so terminates at once. */
@@ -23,7 +24,7 @@ final class VirtualChannel extends ManagedChannel {
 
     private final Address address;
     private final List<VirtualClientCall<?, ?>> calls = new ArrayList<>(1);
-    private volatile boolean shutdown;
+    private final CountDownLatch shutdown = new CountDownLatch(1);
 
     VirtualChannel(OutboundLinks links, Address address, long group, ConnectionType unaryType) {
         this.links = links;
@@ -35,7 +36,7 @@ final class VirtualChannel extends ManagedChannel {
     /** Returns the call's link, or null if the channel or the host is closed. */
     @Nullable OutboundLink register(VirtualClientCall<?, ?> call, ConnectionType type) {
         calls.add(call);
-        return shutdown ? null : links.linkTo(address, type);
+        return isShutdown() ? null : links.linkTo(address, type);
     }
 
     void unregister(VirtualClientCall<?, ?> call) {
@@ -59,7 +60,7 @@ final class VirtualChannel extends ManagedChannel {
 
     @Override
     public ManagedChannel shutdownNow() {
-        shutdown = true;
+        shutdown.countDown();
         links.context.runOnLoop(() ->
                 List.copyOf(calls).forEach(call -> call.cancel("the channel is closed", null)));
         return this;
@@ -67,16 +68,16 @@ final class VirtualChannel extends ManagedChannel {
 
     @Override
     public boolean isShutdown() {
-        return shutdown;
+        return shutdown.getCount() == 0;
     }
 
     @Override
     public boolean isTerminated() {
-        return shutdown;
+        return isShutdown();
     }
 
     @Override
-    public boolean awaitTermination(long timeout, TimeUnit unit) {
-        return shutdown;
+    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
+        return shutdown.await(timeout, unit);
     }
 }

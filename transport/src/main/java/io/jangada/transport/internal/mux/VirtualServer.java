@@ -7,7 +7,7 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** A group's service on its host's port. It owns no socket, and so terminates at once. */
@@ -17,7 +17,7 @@ final class VirtualServer extends Server {
     final List<VirtualServerCall<?, ?>> calls = new ArrayList<>();
 
     private final InboundLinks links;
-    private final CompletableFuture<Boolean> terminated = new CompletableFuture<>();
+    private final CountDownLatch terminated = new CountDownLatch(1);
 
     VirtualServer(InboundLinks links, long group, ServerServiceDefinition service) {
         this.links = links;
@@ -39,7 +39,7 @@ final class VirtualServer extends Server {
     @Override
     public Server shutdownNow() {
         links.unregister(this);
-        terminated.complete(true);
+        terminated.countDown();
         return this;
     }
 
@@ -51,21 +51,21 @@ final class VirtualServer extends Server {
 
     @Override
     public boolean isShutdown() {
-        return terminated.isDone();
+        return terminated.getCount() == 0;
     }
 
     @Override
     public boolean isTerminated() {
-        return terminated.isDone();
+        return isShutdown();
     }
 
     @Override
-    public boolean awaitTermination(long timeout, TimeUnit unit) {
-        return terminated.isDone();
+    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
+        return terminated.await(timeout, unit);
     }
 
     @Override
-    public void awaitTermination() {
-        terminated.join();
+    public void awaitTermination() throws InterruptedException {
+        terminated.await();
     }
 }

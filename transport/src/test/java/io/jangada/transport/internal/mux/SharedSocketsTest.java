@@ -48,6 +48,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 
 final class SharedSocketsTest {
     private final List<TestHost> hosts = new ArrayList<>();
@@ -451,5 +452,13 @@ final class SharedSocketsTest {
         Await.until(() -> refused.traffic().failures() >= 3);
         assertThat(called.traffic().activeIn()).isZero();
         a.replica(1, 1, b.address).awaitConnected();
+    }
+
+    @Test
+    void channelAwaitsAShutdownThatIsStillQueued() throws Exception {
+        TestHost a = host();
+        var channel = a.sockets.forGroup(1).newSeedChannel(a.address, null, Await.TIMEOUT);
+        var _ = a.sockets.raftLoop().schedule(channel::shutdownNow, 50, TimeUnit.MILLISECONDS);
+        assertThat(channel.awaitTermination(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 }
