@@ -10,6 +10,8 @@ module io.jangada.node {
     exports io.jangada.node.storage;
     exports io.jangada.node.internal.budget to
             io.jangada.embedded;
+    exports io.jangada.node.internal.protocol.placement to
+            io.jangada.embedded;
     exports io.jangada.node.internal.thread to
             io.jangada.embedded;
     exports io.jangada.node.internal.sharedlog to

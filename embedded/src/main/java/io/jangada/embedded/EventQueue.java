@@ -12,8 +12,6 @@ import java.util.function.Consumer;
 final class EventQueue {
     static final int CAPACITY = 1024;
 
-    private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
-
     /** An event supersedes the earlier ones of its kind. */
     enum Kind {
         MEMBERSHIP,
@@ -27,6 +25,7 @@ final class EventQueue {
 
     private final RaftListener listener;
     private final Executor executor;
+    private final System.Logger log;
 
     // Guarded by this.
     private final ArrayDeque<Event> waiting = new ArrayDeque<>();
@@ -34,7 +33,8 @@ final class EventQueue {
     private int skipped;
 
     /** The executor must neither block nor run a task on the calling thread. */
-    EventQueue(RaftListener listener, Executor executor) {
+    EventQueue(RaftListener listener, Executor executor, System.Logger log) {
+        this.log = log;
         this.listener = listener;
         this.executor = executor;
     }
@@ -74,12 +74,12 @@ final class EventQueue {
                 skipped = 0;
             }
             if (missed > 0) {
-                LOG.log(Level.WARNING, "a slow listener skips " + missed + " superseded events");
+                log.log(Level.WARNING, "a slow listener skips " + missed + " superseded events");
             }
             try {
                 event.call().accept(listener);
             } catch (Throwable thrown) { // Even after an Error, the later events must arrive.
-                LOG.log(Level.WARNING, "a listener threw an exception", thrown);
+                log.log(Level.WARNING, "a listener threw an exception", thrown);
             }
         }
     }

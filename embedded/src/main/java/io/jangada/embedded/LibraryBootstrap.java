@@ -9,13 +9,11 @@ import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.node.DurableStateMachine.Position;
-import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
 import io.jangada.transport.Joining;
-import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportLimits;
 
 import org.jspecify.annotations.Nullable;
@@ -24,7 +22,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.System.Logger.Level;
 import java.net.ServerSocket;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +30,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /** Holds a {@link RaftNodeBuilder}'s settings against the directory that a {@link Host} opens. */
-final class LibraryBootstrap implements HostApplication<IOException> {
+final class LibraryBootstrap implements MemberBootstrap, HostApplication<IOException> {
     private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
     private static final SeedClient.Query ANY_CLUSTER =
             new SeedClient.Query(0, response -> true, Duration.ofSeconds(5));
@@ -54,12 +51,13 @@ final class LibraryBootstrap implements HostApplication<IOException> {
         this.openMachine = openMachine;
     }
 
-    Host<IOException> newHost(HostEnvironment environment) {
+    @Override
+    public Host<IOException> newHost(HostEnvironment environment) {
         return new Host<>(directory, environment, settings.cluster(), settings.tls());
     }
 
-    /** Does everything that does not change the state machine. */
-    void open(Host<IOException> host) throws IOException {
+    @Override
+    public void open(Host<IOException> host) throws IOException {
         host.open(this);
         host.connect(
                 List.of(Objects.requireNonNull(listen)),
@@ -93,7 +91,7 @@ final class LibraryBootstrap implements HostApplication<IOException> {
 
     @Override
     public RecoveryPlan planRecovery(ClusterRecord record) throws IOException {
-        return new RecoveryPlan(directory.openMemberDisk(), Limits.DEFAULT, openMachine, null);
+        return new RecoveryPlan(directory.openMemberDisk(), directory.limits(), openMachine, null);
     }
 
     @Override
@@ -269,19 +267,10 @@ final class LibraryBootstrap implements HostApplication<IOException> {
 
     /** Only for a new directory: later the member may have moved to another address. */
     private void checkCertificate(ClusterRecord created) throws IOException {
-        PeerTls tls = settings.tls();
+
         List<Address> own = created.addresses().sockets().get(self);
-        if (tls != null && own != null && tls.serves() instanceof io.jangada.tls.Identity pem) {
-            X509Certificate certificate = pem.certificate();
-            if (!tls.proof().test(certificate, own.getFirst().host())) {
-                throw new IOException(
-                        ("tls: the certificate of %s has no subject alternative name for %s, the"
-                                        + " host of member %d")
-                                .formatted(
-                                        certificate.getSubjectX500Principal(),
-                                        own.getFirst().host(),
-                                        self.value()));
-            }
+        if (own != null) {
+            TlsSource.requireCovers(settings.tls(), own.getFirst(), "member " + self.value());
         }
     }
 }

@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -50,6 +49,18 @@ final class LibraryRestore implements BackupRestorer.Target<IOException> {
     /** Writes nothing until the backup has proved intact and {@code machine} has loaded it. */
     BackupInfo restore(StateMachine<?> machine, BlockingCall call) throws IOException {
         requireEmpty();
+        Plan plan = plan(machine, call);
+        markerText = plan.backup() + "\n";
+        try (LibraryDirectory target = new LibraryDirectory(directory)) {
+            plan.restorer().restore(target, this, plan.state());
+        }
+        return plan.backup();
+    }
+
+    /** A backup that has passed all checks. */
+    record Plan(BackupInfo backup, BackupRestorer restorer, BackupRestorer.StateOpener state) {}
+
+    Plan plan(StateMachine<?> machine, BlockingCall call) throws IOException {
         BackupReport report = BackupReport.of(file);
         BackupInfo backup = report.requireSound();
         checkMatchesSettings(backup);
@@ -69,12 +80,10 @@ final class LibraryRestore implements BackupRestorer.Target<IOException> {
                 new LogPosition(
                         backup.index() + options.skippedIndexes,
                         backup.term() + options.skippedTerms);
-        markerText = backup + "\n";
-        try (LibraryDirectory target = new LibraryDirectory(directory)) {
-            new BackupRestorer(record, backup.clusterVersion(), start)
-                    .restore(target, this, () -> openState(backup));
-        }
-        return backup;
+        return new Plan(
+                backup,
+                new BackupRestorer(record, backup.clusterVersion(), start),
+                () -> openState(backup));
     }
 
     private Image openState(BackupInfo backup) throws IOException {
@@ -159,23 +168,13 @@ final class LibraryRestore implements BackupRestorer.Target<IOException> {
             for (String name :
                     List.of(DataDirectory.MEMBER, DataDirectory.CLUSTER, DataDirectory.RESTORING)) {
                 DurableText.force(directory);
-                deleteTree(directory.resolve(name + ".new"));
-                deleteTree(directory.resolve(name));
+                LibraryDirectory.deleteTree(directory.resolve(name + ".new"));
+                LibraryDirectory.deleteTree(directory.resolve(name));
             }
             return new IOException(failed, cause);
         } catch (IOException | UncheckedIOException undeleted) {
             cause.addSuppressed(undeleted);
             return new IOException(failed + "; delete the directory and restore again", cause);
-        }
-    }
-
-    private static void deleteTree(Path root) throws IOException {
-        if (Files.exists(root)) {
-            try (Stream<Path> tree = Files.walk(root)) {
-                for (Path each : tree.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(each);
-                }
-            }
         }
     }
 }

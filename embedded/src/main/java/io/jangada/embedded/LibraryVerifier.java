@@ -27,11 +27,17 @@ import java.util.function.Supplier;
 /** The library's part of a verification: its record, the application's machine and its texts. */
 final class LibraryVerifier extends DirectoryVerifier<IOException> {
     private final @Nullable StateMachine<?> machine;
+    private final LibraryDirectory files;
     private final BlockingCall call;
     private boolean snapshotLoaded;
 
     LibraryVerifier(Path directory, @Nullable StateMachine<?> machine, BlockingCall call) {
-        super(Arguments.requireNonNull("directory", directory));
+        this(new LibraryDirectory(Arguments.requireNonNull("directory", directory)), machine, call);
+    }
+
+    LibraryVerifier(LibraryDirectory files, @Nullable StateMachine<?> machine, BlockingCall call) {
+        super(files.path());
+        this.files = files;
         this.machine = machine;
         this.call = call;
     }
@@ -51,7 +57,7 @@ final class LibraryVerifier extends DirectoryVerifier<IOException> {
 
     Bytes readCommand(long index) throws IOException {
         try (Disk disk = openReadOnly()) {
-            Inspection storage = inspect(disk, new LibraryDirectory(directory).readRecord());
+            Inspection storage = inspect(disk, files.readRecord());
             return new StorageReader(disk, storage).readCommand(index);
         }
     }
@@ -62,9 +68,10 @@ final class LibraryVerifier extends DirectoryVerifier<IOException> {
             throw new IOException(
                     directory + " is a file, not a data directory; verifyBackup checks a backup");
         }
+        files.requireNoHost();
         Path member = directory.resolve(DataDirectory.MEMBER);
         if (!Files.isDirectory(member)) {
-            new LibraryDirectory(directory).requireNoUnfinishedRestore();
+            files.requireNoUnfinishedRestore();
             throw new IOException(
                     "%s is not the data directory of a RaftNode: it has no subdirectory \"%s\""
                             .formatted(directory, DataDirectory.MEMBER));
@@ -75,7 +82,7 @@ final class LibraryVerifier extends DirectoryVerifier<IOException> {
     @Override
     protected @Nullable ClusterRecord checkRecord() {
         try {
-            return new LibraryDirectory(directory).readRecord();
+            return files.readRecord();
         } catch (IOException unusable) {
             add(Finding.Effect.REFUSED, String.valueOf(unusable.getMessage()));
             return null;

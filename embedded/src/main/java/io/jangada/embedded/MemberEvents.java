@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 
 /**
  * Takes a member's events on its threads, and queues them for each listener. It keeps the latest
@@ -30,6 +31,7 @@ final class MemberEvents implements NodeListener, Stop {
     private static final Event NO_LEADER = new Event(Kind.ROLE, RaftListener::onNoLeader);
 
     private final ServerId self;
+    private final System.Logger log;
     private final Executor executor;
     private final CompletableFuture<Void> removed = new CompletableFuture<>();
     private final CompletableFuture<Void> firstRole = new CompletableFuture<>();
@@ -42,7 +44,8 @@ final class MemberEvents implements NodeListener, Stop {
     private volatile Members committed = Members.NONE;
     private volatile @Nullable String stopReason;
 
-    MemberEvents(ServerId self, Executor executor) {
+    MemberEvents(ServerId self, Executor executor, UnaryOperator<System.Logger> naming) {
+        this.log = naming.apply(LOG);
         this.self = self;
         this.executor = executor;
     }
@@ -52,7 +55,7 @@ final class MemberEvents implements NodeListener, Stop {
             throw new IllegalStateException(
                     "a member takes at most " + LISTENERS_MAX + " listeners");
         }
-        EventQueue queue = new EventQueue(listener, executor);
+        EventQueue queue = new EventQueue(listener, executor, log);
         queues.add(queue);
         latest.values().forEach(queue::add);
     }
@@ -114,7 +117,7 @@ final class MemberEvents implements NodeListener, Stop {
             markStopped(line);
             publish(new Event(Kind.FAILED, listener -> listener.onFailed(line, cause)));
         }
-        LOG.log(Level.ERROR, line, cause);
+        log.log(Level.ERROR, line, cause);
     }
 
     /** The node's advice is written for operators of the server. */
@@ -153,6 +156,10 @@ final class MemberEvents implements NodeListener, Stop {
     /** Why the member has stopped for good, or null. */
     @Nullable String stopReason() {
         return stopReason;
+    }
+
+    synchronized boolean hasFailed() {
+        return latest.containsKey(Kind.FAILED);
     }
 
     /** Completes when the member learns of its removal. */

@@ -35,7 +35,7 @@ public final class Membership {
     }
 
     /** Only a change made through {@link RaftNode#node} can store addresses in another format. */
-    private static Addresses addressesOf(Members members) {
+    static Addresses addressesOf(Members members) {
         try {
             return Addresses.of(members);
         } catch (Malformed foreign) {

@@ -1,5 +1,7 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.group.StoppedReplicaDirectory;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
@@ -55,6 +57,24 @@ public final class OfflineTools {
                 "the verification",
                 timeout,
                 call -> new LibraryVerifier(directory, machine, call).report());
+    }
+
+    /**
+     * Like {@link #verify(Path)}, for one group in the directory of a stopped {@link RaftHost}. A
+     * running host has {@link RaftHost#verifyGroup}.
+     *
+     * @throws IOException also if the host has crashed, and has to start once to complete the
+     *     group's files
+     */
+    public static DirectoryReport verifyGroup(Path directory, long group) throws IOException {
+        try (LibraryDirectory replica =
+                StoppedReplicaDirectory.open(
+                        Arguments.requireNonNull("directory", directory), group)) {
+            return BlockingCall.run(
+                    "the verification",
+                    BlockingCall.DEFAULT_TIMEOUT,
+                    call -> new LibraryVerifier(replica, null, call).report());
+        }
     }
 
     /**
@@ -124,6 +144,11 @@ public final class OfflineTools {
                 BlockingCall.run(
                         "forcing a new cluster",
                         BlockingCall.DEFAULT_TIMEOUT,
-                        new QuorumRecovery(directory, clusterId, memberId)::forceNewCluster));
+                        new QuorumRecovery(
+                                        new LibraryDirectory(
+                                                Arguments.requireNonNull("directory", directory)),
+                                        clusterId,
+                                        memberId)
+                                ::forceNewCluster));
     }
 }

@@ -7,7 +7,6 @@ import io.jangada.embedded.internal.offline.ForcedCluster;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
-import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.NewCluster;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Malformed;
@@ -15,7 +14,6 @@ import io.jangada.raft.ServerId;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -25,25 +23,28 @@ import java.util.List;
 final class QuorumRecovery {
     private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
 
-    private final Path path;
+    private final LibraryDirectory directory;
     private final long clusterId;
     private final ServerId self;
 
-    QuorumRecovery(Path path, String clusterId, long memberId) {
+    QuorumRecovery(LibraryDirectory directory, String clusterId, long memberId) {
+        this.directory = directory;
+        this.clusterId = parseClusterId(clusterId);
+        this.self = Arguments.requireId("memberId", memberId);
+    }
+
+    static long parseClusterId(String clusterId) {
         if (!Arguments.requireNonNull("clusterId", clusterId).matches("\\p{XDigit}{1,16}")) {
             throw new IllegalArgumentException(
                     "clusterId must be the hexadecimal id that verify reports, was "
                             + Arguments.quote(clusterId));
         }
-        this.path = path;
-        this.clusterId = Long.parseUnsignedLong(clusterId, 16);
-        this.self = Arguments.requireId("memberId", memberId);
+        return Long.parseUnsignedLong(clusterId, 16);
     }
 
     /** Returns the new cluster's id. */
     long forceNewCluster(BlockingCall call) throws IOException {
-        LibraryDirectory directory = new LibraryDirectory(path);
-        LibraryVerifier verifier = new LibraryVerifier(path, null, call);
+        LibraryVerifier verifier = new LibraryVerifier(directory, null, call);
         try (Disk readOnly = verifier.openReadOnly();
                 directory) {
             directory.lock();
@@ -63,7 +64,7 @@ final class QuorumRecovery {
             if (!before.equals(record) && !isInterrupted(storage)) {
                 directory.writeRecord(before);
             }
-            long newClusterId = force(directory, before, alone);
+            long newClusterId = force(before, alone);
             directory.writeRecord(record.withClusterId(newClusterId));
             return newClusterId;
         }
@@ -109,10 +110,9 @@ final class QuorumRecovery {
         }
     }
 
-    private long force(LibraryDirectory directory, ClusterRecord record, NewCluster alone)
-            throws IOException {
+    private long force(ClusterRecord record, NewCluster alone) throws IOException {
         RecoveryPlan plan =
-                new RecoveryPlan(directory.openMemberDisk(), Limits.DEFAULT, null, alone);
+                new RecoveryPlan(directory.openMemberDisk(), directory.limits(), null, alone);
         return switch (plan.run(record)) {
             case Opening.Refused(String reason) -> throw refusal(reason);
             case Opening.Recovered storage -> {
@@ -124,6 +124,7 @@ final class QuorumRecovery {
     }
 
     private IOException refusal(String why) {
-        return new IOException("cannot force a new cluster from directory " + path + ": " + why);
+        return new IOException(
+                "cannot force a new cluster from directory " + directory.path() + ": " + why);
     }
 }

@@ -91,8 +91,11 @@ public final class RaftNode<R> implements AutoCloseable {
         this.settings = settings;
         this.host = host;
         this.bootGuard = host.bootGuard();
-        this.callbacks = new CallbackExecutor("jangada-callback-" + self, settings.executor());
-        this.events = new MemberEvents(self, callbacks);
+        this.callbacks =
+                settings.executor() instanceof CallbackExecutor shared
+                        ? shared
+                        : new CallbackExecutor("jangada-callback-" + self, settings.executor());
+        this.events = new MemberEvents(self, callbacks, host.environment().clock()::logger);
         this.gate = new RequestGate(host.environment(), callbacks, this::stopReason);
         try {
             this.node =
@@ -123,7 +126,24 @@ public final class RaftNode<R> implements AutoCloseable {
         return new RaftNodeBuilder<>(machine);
     }
 
-    private @Nullable String stopReason() {
+    Duration requestTimeout() {
+        return requestTimeout;
+    }
+
+    boolean isRemoved() {
+        return events.removal().isDone();
+    }
+
+    boolean hasFailed() {
+        return events.hasFailed();
+    }
+
+    /** After this, {@link #close} waits neither for pending proposals nor for a successor. */
+    void refuseRequests(String reason) {
+        events.markStopped(reason);
+    }
+
+    @Nullable String stopReason() {
         String reason = events.stopReason();
         if (reason == null && bootGuard.isRefused()) {
             String founding = bootGuard.founding().describe();
@@ -521,7 +541,9 @@ public final class RaftNode<R> implements AutoCloseable {
         try {
             host.close();
         } finally {
-            callbacks.shutdown();
+            if (!callbacks.equals(settings.executor())) {
+                callbacks.shutdown();
+            }
         }
     }
 

@@ -11,11 +11,6 @@ import io.jangada.node.VersionSupport;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
-import io.jangada.tls.Demands;
-import io.jangada.tls.Identity;
-import io.jangada.tls.Names;
-import io.jangada.tls.Tls;
-import io.jangada.tls.Trust;
 import io.jangada.transport.Addresses;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
@@ -24,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +27,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -52,7 +47,8 @@ public final class RaftNodeBuilder<R> {
     /** Not {@link ClusterVersion#LATEST}: a newer library must not raise the version by itself. */
     private static final int DEFAULT_CLUSTER_VERSION = 2;
 
-    private static final int MEMBERS_MAX = 64;
+    static final int MEMBERS_MAX = 64;
+    static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     private final StateMachine<R> machine;
@@ -67,7 +63,7 @@ public final class RaftNodeBuilder<R> {
     private @Nullable TlsSource tls;
     private boolean plaintext;
     private @Nullable Executor executor;
-    private Duration electionTimeout = Duration.ofSeconds(1);
+    private @Nullable Duration electionTimeout;
     private @Nullable Duration heartbeatInterval;
     private @Nullable Duration requestTimeout;
     private Duration joinTimeout = Duration.ofSeconds(30);
@@ -82,9 +78,8 @@ public final class RaftNodeBuilder<R> {
     private long retainedEntries = SnapshotPolicy.DEFAULT.keepEntries();
     private boolean started;
 
-    private interface TlsSource {
-        PeerTls load() throws IOException;
-    }
+    /** Null unless the member is a replica of a {@link RaftHost}. */
+    private @Nullable UnaryOperator<Config> fitToHost;
 
     RaftNodeBuilder(StateMachine<R> machine) {
         this.machine = Arguments.requireNonNull("the state machine", machine);
@@ -219,22 +214,7 @@ public final class RaftNodeBuilder<R> {
      * @param key the certificate's private key, without a password
      */
     public RaftNodeBuilder<R> tls(Path authority, Path certificate, Path key) {
-        Arguments.requireNonNull("tls authority", authority);
-        Arguments.requireNonNull("tls certificate", certificate);
-        Arguments.requireNonNull("tls key", key);
-        this.tls =
-                () -> {
-                    Identity identity = Identity.of(certificate, key);
-                    Trust trust = Trust.of(authority, null, Demands.NONE);
-                    return new PeerTls(
-                            identity,
-                            identity,
-                            trust,
-                            true,
-                            Tls.PROTOCOLS,
-                            List.of(),
-                            Names::covers);
-                };
+        this.tls = TlsSource.ofPem(authority, certificate, key);
         return this;
     }
 
@@ -281,10 +261,14 @@ public final class RaftNodeBuilder<R> {
      * from 10 ms to 10 minutes. The default is 1 s. Use the same value on all members.
      */
     public RaftNodeBuilder<R> electionTimeout(Duration timeout) {
+        this.electionTimeout = requireElectionTimeout(timeout);
+        return this;
+    }
+
+    static Duration requireElectionTimeout(Duration timeout) {
         long millis = Arguments.requireDuration("electionTimeout", timeout).toMillis();
         Arguments.requireRange("electionTimeout in ms", millis, 10, 600_000);
-        this.electionTimeout = timeout;
-        return this;
+        return timeout;
     }
 
     /**
@@ -388,14 +372,30 @@ public final class RaftNodeBuilder<R> {
 
     RaftNode<R> start(HostEnvironment environment) throws IOException {
         requireUnused();
-        return BlockingCall.run("the start", machineTimeout(), call -> start(call, environment));
+        MemberSettings settings = settings();
+        return start(
+                settings, environment, openMachine -> new LibraryBootstrap(settings, openMachine));
     }
 
-    private RaftNode<R> start(BlockingCall call, HostEnvironment environment) throws IOException {
-        MemberSettings settings = settings();
-        LibraryBootstrap bootstrap =
-                new LibraryBootstrap(
-                        settings,
+    RaftNode<R> start(
+            MemberSettings settings,
+            HostEnvironment environment,
+            MemberBootstrap.Factory bootstraps)
+            throws IOException {
+        return BlockingCall.run(
+                "the start",
+                machineTimeout(),
+                call -> start(call, settings, environment, bootstraps));
+    }
+
+    private RaftNode<R> start(
+            BlockingCall call,
+            MemberSettings settings,
+            HostEnvironment environment,
+            MemberBootstrap.Factory bootstraps)
+            throws IOException {
+        MemberBootstrap bootstrap =
+                bootstraps.create(
                         machine instanceof DurableStateMachine<R> durable
                                 ? () -> open(durable, call)
                                 : null);
@@ -417,6 +417,9 @@ public final class RaftNodeBuilder<R> {
         started = true; // A machine is opened only once.
         if (stateMachineTimeout != null) {
             return call.callMachine("DurableStateMachine.open", durable::open);
+        }
+        if (fitToHost != null) {
+            return durable.open(); // It holds up only its own group, and needs no timer's thread.
         }
         // Released programs may hold a lock or a thread-local value that open needs.
         return call.callMachineInline("DurableStateMachine.open", inlineOpenTimeout, durable::open);
@@ -450,8 +453,40 @@ public final class RaftNodeBuilder<R> {
                 "the restore", machineTimeout(), call -> restorer.restore(machine, call));
     }
 
+    /** A faulty factory may return one builder to several of the host's threads. */
+    synchronized void claimForHost(UnaryOperator<Config> fit) {
+        requireUnused();
+        fitToHost = fit;
+    }
+
+    void requireOnlyGroupSettings() {
+        refuseInHost("cluster", cluster != null);
+        refuseInHost("directory", directory != null);
+        refuseInHost("self", self != null);
+        refuseInHost("member", !members.isEmpty());
+        refuseInHost("join", !seeds.isEmpty());
+        refuseInHost("listen", listen != null);
+        refuseInHost("tls", tls != null);
+        refuseInHost("plaintext", plaintext);
+        refuseInHost("executor", executor != null);
+        refuseInHost("electionTimeout", electionTimeout != null);
+        refuseInHost("heartbeatInterval", heartbeatInterval != null);
+        refuseInHost("leaderPriority", !priorities.isEmpty());
+        check(
+                maxClusterVersion > ClusterVersion.INITIAL,
+                "maxClusterVersion must be at least 2 in a RaftHost, was 1");
+    }
+
+    private static void refuseInHost(String setting, boolean isSet) {
+        check(!isSet, "the factory must not set " + setting + ", which the RaftHost decides");
+    }
+
+    StateMachine<R> machine() {
+        return machine;
+    }
+
     private void requireUnused() {
-        if (started) {
+        if (started || fitToHost != null) {
             throw new IllegalStateException(
                     "this builder has already started a member or restored a backup; every start"
                             + " needs a new builder and a state machine in its initial state");
@@ -488,27 +523,16 @@ public final class RaftNodeBuilder<R> {
                 closeTimeout,
                 listen == null ? null : urls.toUrl("the listen address", listen),
                 urls,
-                config(id),
+                fitToHost == null ? config(id) : fitToHost.apply(config(id)),
                 VersionSupport.of("", maxClusterVersion),
-                loadTls(),
+                tls == null ? null : tls.load(),
                 executor,
                 List.copyOf(listeners));
     }
 
-    private @Nullable PeerTls loadTls() throws IOException {
-        try {
-            return tls == null ? null : tls.load();
-        } catch (IOException unusable) {
-            String what =
-                    unusable instanceof FileSystemException
-                            ? unusable.toString()
-                            : unusable.getMessage();
-            throw new IOException("tls: " + what, unusable);
-        }
-    }
-
     private Config config(ServerId id) {
-        long electionMillis = electionTimeout.toMillis();
+        Duration election = electionTimeout == null ? DEFAULT_ELECTION_TIMEOUT : electionTimeout;
+        long electionMillis = election.toMillis();
         long heartbeatMillis =
                 heartbeatInterval == null ? electionMillis / 10 : heartbeatInterval.toMillis();
         check(
@@ -537,20 +561,20 @@ public final class RaftNodeBuilder<R> {
             return config;
         }
         check(
-                requestTimeout.compareTo(electionTimeout) > 0,
+                requestTimeout.compareTo(election) > 0,
                 "requestTimeout must be longer than electionTimeout (%d ms), was %d ms"
                         .formatted(electionMillis, requestTimeout.toMillis()));
         return config.withRequestTimeout(requestTimeout.toNanos());
     }
 
-    private static <T> T required(String setting, @Nullable T value) {
+    static <T> T required(String setting, @Nullable T value) {
         if (value == null) {
             throw new IllegalArgumentException(setting + " is required, but was not set");
         }
         return value;
     }
 
-    private static void check(boolean holds, String message) {
+    static void check(boolean holds, String message) {
         if (!holds) {
             throw new IllegalArgumentException(message);
         }

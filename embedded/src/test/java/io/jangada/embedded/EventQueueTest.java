@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
 class EventQueueTest {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final List<String> seen = new ArrayList<>();
-    private final EventQueue queue = new EventQueue(new RaftListener() {}, tasks::add);
+    private final EventQueue queue =
+            new EventQueue(new RaftListener() {}, tasks::add, System.getLogger("test"));
 
     private void add(Kind kind, String name) {
         queue.add(new Event(kind, _ -> seen.add(name)));
@@ -63,7 +64,7 @@ class EventQueueTest {
 
     @Test
     void lateListenerGetsWhatStillHolds() {
-        MemberEvents events = new MemberEvents(new ServerId(1), tasks::add);
+        MemberEvents events = new MemberEvents(new ServerId(1), tasks::add, log -> log);
         events.following(new ServerId(2), 1);
         events.removed("");
         events.leading(2);

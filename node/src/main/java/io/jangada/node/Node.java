@@ -95,6 +95,7 @@ public final class Node<R> implements AutoCloseable {
     private final @Nullable RaftCodec<?> commandCodec;
     private final Transport transport;
     private final PartRunner threads;
+    private final System.Logger logger;
     private final AsyncLogger log;
     private final RequestWatchdog watchdog;
 
@@ -123,7 +124,9 @@ public final class Node<R> implements AutoCloseable {
                                 typed.commandCodec(), "commandCodec() returned null")
                         : null;
         WakeSignal logSignal = new WakeSignal();
-        this.log = new AsyncLogger(LOG::log, logSignal);
+        PartScheduler scheduler = clock instanceof PartScheduler given ? given : clock::now;
+        this.logger = scheduler.logger(LOG);
+        this.log = new AsyncLogger(logger::log, logSignal);
         RaftEventLogger events = new RaftEventLogger(config.self(), new MemberNames(names), log);
         WakeSignal driver = new WakeSignal();
         WakeSignal apply = new WakeSignal();
@@ -146,8 +149,9 @@ public final class Node<R> implements AutoCloseable {
                         new Member.Instruments(Probes.NONE, events),
                         versions);
         member.context.log().setWriter(log);
+        member.context.log().setNaming(scheduler::logger);
         long idleNanos = member.context.budget().isShared() ? Long.MAX_VALUE : UNTIMED_IDLE_NANOS;
-        PartScheduler scheduler = clock instanceof PartScheduler given ? given : clock::now;
+
         this.threads =
                 scheduler.newRunner(config.self().toString(), member::fail, transport.eventLoop());
         disk.forEach((lane, signal) ->
@@ -780,8 +784,8 @@ public final class Node<R> implements AutoCloseable {
     public void stop(Duration closeTimeout) {
         switch (HandOver.attempt(this, config.core().electionTimeoutMin())) {
             case NOT_NEEDED, TRANSFERRED -> {}
-            case FAILED -> LOG.log(Level.INFO, HAND_OVER_FAILURE.formatted("failed"));
-            case TIMED_OUT -> LOG.log(Level.INFO, HAND_OVER_FAILURE.formatted("timed out"));
+            case FAILED -> logger.log(Level.INFO, HAND_OVER_FAILURE.formatted("failed"));
+            case TIMED_OUT -> logger.log(Level.INFO, HAND_OVER_FAILURE.formatted("timed out"));
             case INTERRUPTED -> Thread.currentThread().interrupt();
         }
         close(closeTimeout);
@@ -796,7 +800,7 @@ public final class Node<R> implements AutoCloseable {
             long deadline = System.nanoTime() + CLOSE_FLUSH_NANOS;
             while (flushed != null && !flushed.getAsBoolean()) {
                 if (System.nanoTime() - deadline >= 0) {
-                    LOG.log(
+                    logger.log(
                             Level.INFO,
                             "the state machine did not flush within 10 s; the next start applies"
                                     + " the rest again");
@@ -807,7 +811,7 @@ public final class Node<R> implements AutoCloseable {
                 LockSupport.parkNanos(FLUSH_POLL_NANOS);
             }
         } catch (RuntimeException failure) {
-            LOG.log(
+            logger.log(
                     Level.WARNING,
                     "flushing the state machine failed; the next start applies the rest again",
                     failure);

@@ -78,6 +78,22 @@ public final class Seed {
             int clusterVersion,
             LogPosition start)
             throws IOException {
+        bootstrap(disk, identity, members, state, clusterVersion, start, Limits.DEFAULT);
+    }
+
+    /**
+     * Like {@link #bootstrap(Disk, Identity, Members, Image, int, LogPosition)}, for a member that
+     * runs with other limits than the default ones.
+     */
+    public static void bootstrap(
+            Disk disk,
+            Identity identity,
+            Members members,
+            Image state,
+            int clusterVersion,
+            LogPosition start,
+            Limits limits)
+            throws IOException {
         if (start.index() <= 0 || start.term() <= 0) {
             throw new IllegalArgumentException(
                     "start must have a positive index and term, was " + start);
@@ -85,7 +101,7 @@ public final class Seed {
         boolean singleMember = members.all().size() == 1;
         try (Image snapshot =
                 SnapshotEnvelope.wrap(NodeState.startingAt(clusterVersion, members), state)) {
-            switch (Recovery.open(disk, identity, singleMember, Limits.DEFAULT)) {
+            switch (Recovery.open(disk, identity, singleMember, limits)) {
                 case Opening.Refused(String reason) -> throw new IOException(reason);
                 case Opening.Recovered recovered -> {
                     try (Journal journal = recovered.journal()) {

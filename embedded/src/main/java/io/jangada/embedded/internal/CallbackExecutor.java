@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger.Level;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.RejectedExecutionException;
@@ -25,9 +26,11 @@ public final class CallbackExecutor implements Executor {
     /** The pool replaces threads that wait for a future, for up to this many callbacks. */
     private static final int POOLED_CALLBACKS_MAX = 256;
 
+    public static final int THREADS_MAX = POOLED_CALLBACKS_MAX + PARALLELISM;
+
     private static final System.Logger LOG = System.getLogger(CallbackExecutor.class.getName());
 
-    private final ForkJoinPool pool;
+    private final ExecutorService pool;
     private final @Nullable Executor application;
     private final AtomicInteger running = new AtomicInteger();
     private final AtomicBoolean rejectionLogged = new AtomicBoolean();
@@ -36,25 +39,33 @@ public final class CallbackExecutor implements Executor {
      * @param application the application's executor, or null to run the tasks in the pool
      */
     public CallbackExecutor(String threadName, @Nullable Executor application) {
+        this(newPool(threadName), application);
+    }
+
+    /** Takes over a pool that grows to {@link #THREADS_MAX} threads if its tasks block. */
+    public CallbackExecutor(ExecutorService pool, @Nullable Executor application) {
+        this.pool = pool;
         this.application = application;
+    }
+
+    private static ForkJoinPool newPool(String threadName) {
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        this.pool =
-                new ForkJoinPool(
-                        PARALLELISM,
-                        owner -> {
-                            ForkJoinWorkerThread thread = new ForkJoinWorkerThread(owner) {};
-                            thread.setName(threadName);
-                            thread.setContextClassLoader(loader);
-                            return thread;
-                        },
-                        null,
-                        /* asyncMode= */ true,
-                        0,
-                        POOLED_CALLBACKS_MAX + PARALLELISM,
-                        PARALLELISM,
-                        saturated -> true,
-                        30,
-                        TimeUnit.SECONDS);
+        return new ForkJoinPool(
+                PARALLELISM,
+                owner -> {
+                    ForkJoinWorkerThread thread = new ForkJoinWorkerThread(owner) {};
+                    thread.setName(threadName);
+                    thread.setContextClassLoader(loader);
+                    return thread;
+                },
+                null,
+                /* asyncMode= */ true,
+                0,
+                THREADS_MAX,
+                PARALLELISM,
+                saturated -> true,
+                30,
+                TimeUnit.SECONDS);
     }
 
     @Override

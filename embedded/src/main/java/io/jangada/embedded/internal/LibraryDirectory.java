@@ -14,9 +14,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
 
 /** The data directory of a {@code RaftNode}. */
-public final class LibraryDirectory extends DataDirectory<IOException> {
+public class LibraryDirectory extends DataDirectory<IOException> {
+    /** The file that marks the directory of a {@code RaftHost}. */
+    public static final String HOST = "raft-host";
+
     /** The file with the member's own boots. */
     public static final String BOOTS = MEMBER + "/" + BootFile.FILE;
 
@@ -43,6 +48,7 @@ public final class LibraryDirectory extends DataDirectory<IOException> {
      */
     @Override
     public void lock() throws IOException {
+        requireNoHost();
         if (Files.exists(path.resolve("identity"))) {
             throw madeByNode(path);
         }
@@ -52,6 +58,18 @@ public final class LibraryDirectory extends DataDirectory<IOException> {
             lock = disk;
         } catch (FileSystemException unusable) {
             throw new IOException("directory " + path + " cannot be used: " + unusable, unusable);
+        }
+    }
+
+    /** Refuses the directory of a host, and that of one of its groups. */
+    public void requireNoHost() throws IOException {
+        Path groups = path.toAbsolutePath().normalize().resolveSibling("");
+        if (Files.isRegularFile(path.resolve(HOST))
+                || (groups.endsWith("groups")
+                        && Files.isRegularFile(groups.resolveSibling(HOST)))) {
+            throw new IOException(
+                    "directory %s belongs to a RaftHost, not to a single RaftNode; a host has verifyGroup and forceNewGroup"
+                            .formatted(path));
         }
     }
 
@@ -126,6 +144,16 @@ public final class LibraryDirectory extends DataDirectory<IOException> {
     public void close() throws IOException {
         if (lock != null) {
             lock.close();
+        }
+    }
+
+    public static void deleteTree(Path root) throws IOException {
+        if (Files.exists(root)) {
+            try (Stream<Path> tree = Files.walk(root)) {
+                for (Path each : tree.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(each);
+                }
+            }
         }
     }
 }

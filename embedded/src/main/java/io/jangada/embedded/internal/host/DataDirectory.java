@@ -2,6 +2,7 @@ package io.jangada.embedded.internal.host;
 
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
+import io.jangada.node.storage.Limits;
 
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +44,13 @@ public abstract class DataDirectory<E extends Exception> implements Closeable {
     }
 
     /** Opens the storage's subdirectory, and creates it if it does not exist. */
-    public final Disk openMemberDisk() throws IOException {
+    public Disk openMemberDisk() throws IOException {
         return FileDisk.open(path.resolve(MEMBER));
+    }
+
+    /** The sizes of the files and buffers of the storage. */
+    public Limits limits() {
+        return Limits.DEFAULT;
     }
 
     /**

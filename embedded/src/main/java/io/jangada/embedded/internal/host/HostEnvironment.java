@@ -60,6 +60,10 @@ public record HostEnvironment(
      * while it is idle.
      */
     public static HostEnvironment system(Supplier<TransportSockets> sockets) {
+        return new HostEnvironment(System::nanoTime, systemTimer(), sockets);
+    }
+
+    public static Timer systemTimer() {
         ScheduledThreadPoolExecutor timer =
                 new ScheduledThreadPoolExecutor(
                         1,
@@ -71,7 +75,7 @@ public record HostEnvironment(
         timer.setRemoveOnCancelPolicy(true);
         timer.setKeepAliveTime(1, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);
-        return new HostEnvironment(System::nanoTime, new SystemTimer(timer), sockets);
+        return new SystemTimer(timer);
     }
 
     /** Runs {@code task} on the timer after the delay, unless {@code request} completes first. */

@@ -5,6 +5,7 @@ import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.Image;
 import io.jangada.node.Seed;
 import io.jangada.node.boot.LogPosition;
+import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 
 import java.io.File;
@@ -47,18 +48,26 @@ public record BackupRestorer(ClusterRecord record, int clusterVersion, LogPositi
         try {
             target.begin();
             directory.writeRecord(record);
-            Identity identity = record.expectedIdentity();
+            target.finish(writeStorage(directory, state));
+        } catch (IOException | RuntimeException failure) {
+            throw target.onFailure(failure);
+        }
+    }
+
+    /** The caller keeps the directory from starting until this has returned. */
+    public Identity writeStorage(DataDirectory<?> directory, StateOpener state) throws IOException {
+        Identity identity = record.expectedIdentity();
+        try (Disk disk = directory.openMemberDisk()) {
             Seed.bootstrap(
-                    directory.openMemberDisk(),
+                    disk,
                     identity,
                     record.initialConfiguration(),
                     state.open(),
                     clusterVersion,
-                    start);
-            target.finish(identity);
-        } catch (IOException | RuntimeException failure) {
-            throw target.onFailure(failure);
+                    start,
+                    directory.limits());
         }
+        return identity;
     }
 
     /** The space for {@code directory}, which need not exist. */

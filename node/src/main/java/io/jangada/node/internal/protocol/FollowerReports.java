@@ -68,7 +68,8 @@ final class FollowerReports {
     void onMessage(ServerId from, ProgressMessage message) {
         Follower follower = follower(from);
         if (message instanceof Request(long term, long sequence)) {
-            boolean behind = state.facts.applyBehind() || state.isBlocked();
+            boolean behind =
+                    state.facts.applyBehind() || state.isBlocked() || state.declinesLeadership();
             send(
                     from,
                     state.settings.shortcuts()

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.protocol;
 
+import io.jangada.node.internal.protocol.placement.LeaderPreference;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
@@ -13,10 +14,12 @@ import io.jangada.raft.Raft;
 import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.Standing;
 import io.jangada.raft.Start;
 import io.jangada.raft.Status;
 
 import java.util.List;
+import java.util.function.ToIntFunction;
 
 /**
  * One member's protocol: the Raft core with fast failover, lease reads, re-admission, founding,
@@ -203,8 +206,28 @@ public final class Protocol {
         if (startup != Startup.DONE
                 && SoleVoterRule.mayCampaignAtOnce(raft, startup == Startup.FORCED)) {
             state.step(new Input.ElectionElapsed());
+        } else if (startup != Startup.DONE
+                && state.settings.priority() instanceof LeaderPreference) {
+            beginFirstElection();
         }
         startup = Startup.DONE;
+    }
+
+    /** In term 0 a member has answered no leader, so no lease rests on its stickiness. */
+    private void beginFirstElection() {
+        Status status = raft.status();
+        if (status.currentTerm() > 0
+                || status.role() != Standing.FOLLOWER
+                || !state.mayVote()
+                || !raft.members().isVoter(status.self())) {
+            return;
+        }
+        state.step(new Input.LeaderSilent());
+        ToIntFunction<ServerId> priority = state.settings.priority();
+        int own = priority.applyAsInt(status.self());
+        if (raft.members().voters().stream().allMatch(voter -> priority.applyAsInt(voter) <= own)) {
+            state.step(new Input.ElectionElapsed());
+        }
     }
 
     private void onLeaseRead(ProtocolInput.LeaseRead read) {

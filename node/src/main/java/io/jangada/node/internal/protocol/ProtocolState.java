@@ -1,5 +1,6 @@
 package io.jangada.node.internal.protocol;
 
+import io.jangada.node.internal.protocol.placement.LeaderPreference;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.storage.Payload;
@@ -148,7 +149,7 @@ final class ProtocolState {
                 PeerMessage plain = new PeerMessage.Core(message, List.of());
                 if (readmission.allows(facts.admission(), plain)
                         && (!(message instanceof Message.PreVote)
-                                || campaigns.admitPreVote(isCaughtUp()))) {
+                                || campaigns.admitPreVote(isCaughtUp() && !declinesLeadership()))) {
                     failover.onSent(to, message);
                     emit(new ProtocolOutput.Send(to, plain));
                 }
@@ -196,6 +197,10 @@ final class ProtocolState {
 
     boolean isLeader() {
         return raft.status().role() == Standing.LEADER;
+    }
+
+    boolean declinesLeadership() {
+        return settings.priority() instanceof LeaderPreference host && host.declinesLeadership();
     }
 
     boolean mayVote() {

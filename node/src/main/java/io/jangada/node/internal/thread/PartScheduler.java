@@ -39,4 +39,11 @@ public interface PartScheduler extends Clock {
     default @Nullable HostBudget budget() {
         return null;
     }
+
+    /**
+     * Returns what a member logs to in place of {@code target}, so that a host can name its group.
+     */
+    default System.Logger logger(System.Logger target) {
+        return target;
+    }
 }

@@ -1,0 +1,244 @@
+package io.jangada.embedded;
+
+import io.jangada.embedded.internal.group.TaskWindow;
+import io.jangada.transport.Addresses;
+
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Runs replicas of many Raft groups on one port, one directory and one memory budget. Each replica
+ * is a {@link RaftNode}.
+ *
+ * <pre>{@code
+ * RaftHost<Long> host = RaftHost.builder(replica -> RaftNode.builder(new Counter()))
+ *         .cluster("ledger").directory(directory).address("a:7000")
+ *         .tls(authority, certificate, key)
+ *         .start();
+ * host.createGroup(7, List.of("a:7000", "b:7000", "c:7000")).join();
+ * RaftOutcome<Long> outcome = host.group(7).propose(command).join();
+ * }</pre>
+ *
+ * <p>A group id is any number from 0, and a host is named by its {@code host:port}. This class is
+ * thread-safe, and only {@link #close} blocks. Futures complete on the {@linkplain
+ * RaftHostBuilder#executor executor}, or fail with a {@link RaftException}. After a failure or a
+ * crash, the same call on the same host finishes the work. An invalid argument causes an {@link
+ * IllegalArgumentException} at once.
+ *
+ * @param <R> the result type of the state machines
+ */
+public final class RaftHost<R> implements AutoCloseable {
+    private static final int OPERATIONS_MAX = 32;
+
+    private final HostSettings settings;
+    private final HostRuntime<R> runtime;
+    private final HostedReplicas<R> replicas;
+    private final GroupCoordinator coordinator;
+    private final TaskWindow operations;
+
+    RaftHost(HostSettings settings, HostRuntime<R> runtime) {
+        this.settings = settings;
+        this.runtime = runtime;
+        this.replicas = runtime.replicas;
+        this.coordinator = new GroupCoordinator(settings, runtime.calls);
+        this.operations = new TaskWindow(OPERATIONS_MAX, runtime.callbacks);
+    }
+
+    /** Returns a builder for a host whose replicas come from {@code factory}. */
+    public static <R> RaftHostBuilder<R> builder(ReplicaFactory<R> factory) {
+        return new RaftHostBuilder<>(factory);
+    }
+
+    /**
+     * Creates a group with a voter on each of {@code hosts}, and completes when all of them are
+     * ready. They must be running; this host need not be among them.
+     *
+     * <p>It fails with {@link FailureReason#INVALID} if the group exists or existed on one of them
+     * or on this host, or if one has reached its {@link #groupsMax}.
+     *
+     * @param hosts 1 to 64 addresses, in any order
+     */
+    public CompletableFuture<Void> createGroup(long group, List<String> hosts) {
+        Addresses founders = settings.founders(hosts);
+        return coordinate(group, () -> coordinator.create(group, founders));
+    }
+
+    /**
+     * Deletes a group <b>and its data</b> on all of its hosts, of which this must be or have been
+     * one. If a host does not respond, the others still delete their replicas, and the call fails.
+     * Only {@link #restoreGroup} can use the id again. A host whose catalog entry is damaged knows
+     * no other, and deletes only its own replica.
+     */
+    public CompletableFuture<Void> deleteGroup(long group) {
+        return coordinate(group, () -> coordinator.delete(group));
+    }
+
+    /**
+     * Moves a replica: {@linkplain #addReplica adds one} on {@code to}, and then removes and
+     * deletes the one on {@code from}. That host may be dead, and deletes its replica when it
+     * returns.
+     */
+    public CompletableFuture<Void> moveReplica(long group, String from, String to) {
+        String source = settings.toUrl("from", from);
+        String target = settings.toUrl("to", to);
+        RaftNodeBuilder.check(
+                !source.equals(target),
+                "from and to are both " + to + "; addReplica replaces a failed replica in place");
+        return coordinate(group, () -> coordinator.move(group, source, target));
+    }
+
+    /**
+     * Gives {@code host} a voter of the group, unless it has a running one. A replica there that is
+     * lost or {@linkplain #failedGroups has failed} is removed and deleted first.
+     *
+     * <p>The new replica has a new id, and is a learner until it has caught up. If that takes over
+     * a minute, the call times out; call it again to keep waiting.
+     */
+    public CompletableFuture<Void> addReplica(long group, String host) {
+        String target = settings.toUrl("host", host);
+        return coordinate(group, () -> coordinator.move(group, "", target));
+    }
+
+    private CompletableFuture<Void> coordinate(long group, Supplier<CompletableFuture<Void>> work) {
+        requireGroupId(group);
+        return runtime.gate.submit(() -> operations.run(work));
+    }
+
+    private static void requireGroupId(long group) {
+        Arguments.requireRange("group", group, 0, Long.MAX_VALUE);
+    }
+
+    /**
+     * Hands over the leadership of every group that has another voter. Until it restarts, this host
+     * leads only while no other voter can, and no replica can move to it. Its replicas keep voting
+     * and serving requests.
+     */
+    public CompletableFuture<Void> drain() {
+        return runtime.gate.submit(runtime::drain);
+    }
+
+    /**
+     * Returns this host's replica of a group. Reopening a group replaces that object, so look it up
+     * for each use, which is cheap. Closing it stops the replica until it is reopened.
+     *
+     * @throws IllegalArgumentException if this host has no replica of the group
+     * @throws IllegalStateException if the replica could not be opened; the message says why
+     */
+    public RaftNode<R> group(long group) {
+        return replicas.require(group);
+    }
+
+    /** Like {@link #group}, but is empty where that throws. */
+    public Optional<RaftNode<R>> findGroup(long group) {
+        return Optional.ofNullable(replicas.nodes().get(group));
+    }
+
+    /** Returns the ids of the groups that have a replica here now, failed ones included. */
+    public SortedSet<Long> groups() {
+        return Collections.unmodifiableSortedSet(replicas.groups());
+    }
+
+    /** Returns the reason for each replica that could not be opened or has stopped, by group id. */
+    public SortedMap<Long, String> failedGroups() {
+        return Collections.unmodifiableSortedMap(replicas.failedGroups());
+    }
+
+    /** Starts this host's replica again, with a new state machine, unless it is running. */
+    public CompletableFuture<RaftNode<R>> reopenGroup(long group) {
+        return runLocally(
+                group,
+                () -> {
+                    replicas.requireLive(group);
+                    return replicas.open(group);
+                });
+    }
+
+    /**
+     * Creates and starts this host's replica from a {@linkplain RaftNode#backup(Path) backup}, by
+     * the rules of {@link RaftNodeBuilder#restore(Path)}. Make the same call on each of {@code
+     * hosts}. A group that still exists must be deleted first.
+     *
+     * @param options for the backup of another group or of a plain {@code RaftNode}, they name its
+     *     {@link RaftNode#cluster} as the source
+     */
+    public CompletableFuture<BackupInfo> restoreGroup(
+            long group, List<String> hosts, Path backup, RestoreOptions options) {
+        Addresses founders = settings.founders(hosts);
+        RaftNodeBuilder.check(
+                ReplicaMove.memberAt(founders, settings.url()) != 0,
+                "hosts must include this host, " + address());
+        Arguments.requireNonNull("backup", backup);
+        Arguments.requireNonNull("options", options);
+        return runLocally(group, () -> runtime.tools.restore(group, founders, backup, options));
+    }
+
+    /**
+     * Does what {@link OfflineTools#verify(Path)} does, for this host's replica, which is closed
+     * meanwhile.
+     */
+    public CompletableFuture<DirectoryReport> verifyGroup(long group) {
+        return runLocally(group, () -> runtime.tools.verify(group));
+    }
+
+    /**
+     * Makes this host's replica the only member of its group, after a majority is gone for good,
+     * and completes with the new cluster id. As with {@link OfflineTools#forceNewCluster},
+     * <b>commands that only other replicas had are lost</b>, and the two ids make the call succeed
+     * only once.
+     *
+     * @param clusterId as {@link #verifyGroup} reports it
+     * @param memberId this replica's id
+     */
+    public CompletableFuture<String> forceNewGroup(long group, String clusterId, long memberId) {
+        QuorumRecovery.parseClusterId(clusterId);
+        Arguments.requireId("memberId", memberId);
+        return runLocally(group, () -> runtime.tools.forceNewGroup(group, clusterId, memberId));
+    }
+
+    private <T> CompletableFuture<T> runLocally(long group, Callable<T> step) {
+        requireGroupId(group);
+        return runtime.gate.submit(() ->
+                replicas.submit(group, step)
+                        .exceptionally(failure -> {
+                            throw runtime.calls.describeFailure(failure);
+                        }));
+    }
+
+    /**
+     * Returns how many replicas the {@linkplain RaftHostBuilder#memoryBudget memory budget} allows.
+     */
+    public int groupsMax() {
+        return settings.limits().groupsMax();
+    }
+
+    /** Returns this host's {@code host:port}. */
+    public String address() {
+        return settings.address();
+    }
+
+    /** Returns the name that all hosts share. */
+    public String cluster() {
+        return settings.cluster();
+    }
+
+    /**
+     * Closes all replicas as {@link RaftNode#close} does, which hands over their leaderships, and
+     * returns once the port and the directory are free. A callback or a listener may call this, but
+     * the factory and the state machines must not.
+     *
+     * @throws UncheckedIOException if a file cannot be closed, or if no more replicas have closed
+     *     for 30 seconds. The port is free then, but the directory stays locked until the
+     *     application's code returns. Call this again to wait for that
+     */
+    @Override
+    public void close() {
+        runtime.close();
+    }
+}

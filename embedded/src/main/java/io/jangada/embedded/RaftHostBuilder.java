@@ -1,0 +1,158 @@
+package io.jangada.embedded;
+
+import io.jangada.embedded.internal.group.GroupLimits;
+import io.jangada.transport.PeerTls;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+
+/**
+ * Configures and starts a {@link RaftHost}. Get one from {@link RaftHost#builder}.
+ *
+ * <p>{@link #cluster}, {@link #directory} and {@link #address} are required. Addresses outside the
+ * loopback interface need {@link #tls(Path, Path, Path) tls} or {@link #plaintext}. An invalid
+ * setting causes an {@link IllegalArgumentException} that names it. A builder is not thread-safe.
+ *
+ * @param <R> the result type of the state machines
+ */
+public final class RaftHostBuilder<R> {
+    /** Leaves room for a dot and a group id in the 64 characters of a group's name. */
+    private static final int NAME_CHARS_MAX = 44;
+
+    private final ReplicaFactory<R> factory;
+    private @Nullable String cluster;
+    private @Nullable Path directory;
+    private @Nullable String address;
+    private @Nullable String listen;
+    private @Nullable TlsSource tls;
+    private boolean plaintext;
+    private @Nullable Executor executor;
+    private Duration electionTimeout = RaftNodeBuilder.DEFAULT_ELECTION_TIMEOUT;
+    private GroupLimits limits = new GroupLimits(256L << 20);
+
+    RaftHostBuilder(ReplicaFactory<R> factory) {
+        this.factory = Arguments.requireNonNull("the factory", factory);
+    }
+
+    /**
+     * Sets the name that all hosts share: 1 to 44 letters, digits, dots, hyphens and underscores.
+     * Hosts with different names refuse each other, and each other's directories.
+     */
+    public RaftHostBuilder<R> cluster(String name) {
+        Arguments.requireRange(
+                "the length of cluster",
+                Arguments.requireNonNull("cluster", name).length(),
+                1,
+                NAME_CHARS_MAX);
+        this.cluster = RaftNodeBuilder.requireClusterName(name);
+        return this;
+    }
+
+    /** Sets the directory of all groups of this host, which is created if it does not exist. */
+    public RaftHostBuilder<R> directory(Path directory) {
+        this.directory = Arguments.requireNonNull("directory", directory);
+        return this;
+    }
+
+    /**
+     * Sets the {@code host:port} by which the other hosts name and reach this one. It never
+     * changes.
+     */
+    public RaftHostBuilder<R> address(String address) {
+        this.address = PeerUrls.requirePeerAddress("address", address);
+        return this;
+    }
+
+    /** Sets where this host listens, such as {@code 0.0.0.0:7000}. The default is its address. */
+    public RaftHostBuilder<R> listen(String address) {
+        this.listen = PeerUrls.requireAddress("listen", address);
+        return this;
+    }
+
+    /**
+     * Turns on mutual TLS with PEM files, as {@link RaftNodeBuilder#tls(Path, Path, Path)} does.
+     */
+    public RaftHostBuilder<R> tls(Path authority, Path certificate, Path key) {
+        this.tls = TlsSource.ofPem(authority, certificate, key);
+        return this;
+    }
+
+    /** Turns on TLS with key and trust managers of your own, such as those of a key store. */
+    public RaftHostBuilder<R> tls(PeerTls tls) {
+        Arguments.requireNonNull("tls", tls);
+        this.tls = () -> tls;
+        return this;
+    }
+
+    /**
+     * Allows connections without TLS beyond the loopback interface. Any process that reaches the
+     * port can then read, change and delete every group.
+     */
+    public RaftHostBuilder<R> plaintext() {
+        this.plaintext = true;
+        return this;
+    }
+
+    /** Sets the {@linkplain RaftNodeBuilder#executor executor} of the host and all its groups. */
+    public RaftHostBuilder<R> executor(Executor executor) {
+        this.executor = Arguments.requireNonNull("executor", executor);
+        return this;
+    }
+
+    /**
+     * Sets the {@linkplain RaftNodeBuilder#electionTimeout election timeout} of all groups, after
+     * which a silent host also counts as lost. The default is 1 s. Use the same value on all hosts.
+     */
+    public RaftHostBuilder<R> electionTimeout(Duration timeout) {
+        this.electionTimeout = RaftNodeBuilder.requireElectionTimeout(timeout);
+        return this;
+    }
+
+    /**
+     * Sets the heap that the groups share, apart from their state machines: at least 64 MiB, and by
+     * default 256 MiB. It decides {@link RaftHost#groupsMax}.
+     */
+    public RaftHostBuilder<R> memoryBudget(long bytes) {
+        this.limits = new GroupLimits(bytes);
+        return this;
+    }
+
+    /**
+     * Starts listening, reopens the directory's groups and returns. It does not wait for leaders. A
+     * group that cannot be opened is among the {@linkplain RaftHost#failedGroups failed ones}, as
+     * is one that is still opening when no other has finished for 30 seconds.
+     *
+     * @throws IllegalArgumentException if a setting is missing or contradicts another
+     * @throws IOException if the directory, a TLS file or the port cannot be used. No port or lock
+     *     is held then
+     */
+    public RaftHost<R> start() throws IOException {
+        HostSettings settings = settings();
+        return new RaftHost<>(settings, HostRuntime.start(settings, factory));
+    }
+
+    private HostSettings settings() throws IOException {
+        String name = RaftNodeBuilder.required("cluster", cluster);
+        Path path = RaftNodeBuilder.required("directory", directory);
+        RaftNodeBuilder.check(tls == null || !plaintext, "tls and plaintext exclude each other");
+        PeerUrls urls = new PeerUrls(tls != null, plaintext);
+        String url = urls.toUrl("the address", RaftNodeBuilder.required("address", address));
+        String listenUrl = listen == null ? url : urls.toUrl("the listen address", listen);
+        PeerTls loaded = tls == null ? null : tls.load();
+        TlsSource.requireCovers(loaded, PeerUrls.parse(url), "the setting address");
+        return new HostSettings(
+                name,
+                path,
+                url,
+                PeerUrls.parse(listenUrl).resolved(),
+                urls,
+                loaded,
+                electionTimeout,
+                limits,
+                executor);
+    }
+}

@@ -1,0 +1,95 @@
+package io.jangada.embedded;
+
+import io.jangada.embedded.internal.CallbackExecutor;
+import io.jangada.embedded.internal.group.CatalogEntry;
+import io.jangada.embedded.internal.group.GroupLogs;
+import io.jangada.embedded.internal.group.GroupScheduler;
+import io.jangada.embedded.internal.group.ReplicaDirectory;
+import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.internal.mux.SharedSockets;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+
+/**
+ * Builds a replica from the application's factory and the parts that its host shares. Its methods
+ * block.
+ */
+record ReplicaOpener<R>(
+        HostSettings settings,
+        ReplicaFactory<R> factory,
+        HostEnvironment environment,
+        SharedSockets sockets,
+        CallbackExecutor callbacks,
+        HostLeadership leadership,
+        GroupLogs logs) {
+    private static final System.Logger LOG = System.getLogger(RaftHost.class.getName());
+
+    System.Logger log(long group) {
+        return logs.of(group, LOG);
+    }
+
+    /** Closes {@code directory} if it throws, but not before the state machine has returned. */
+    RaftNode<R> start(CatalogEntry entry, ReplicaDirectory directory, RaftListener listener)
+            throws IOException {
+        long group = entry.group();
+        RaftNodeBuilder<R> builder;
+        MemberSettings member;
+        try {
+            builder = newBuilder(group, entry.record().memberId().value(), directory);
+            member = builder.listener(listener).settings();
+        } catch (Throwable failure) {
+            directory.close();
+            throw failure;
+        }
+        Thread.interrupted(); // The factory may have set the flag of the host's thread.
+        HostEnvironment own =
+                new HostEnvironment(
+                        new GroupScheduler(environment.clock(), group, logs),
+                        environment.timer(),
+                        () -> sockets.forGroup(group));
+        return builder.start(
+                member,
+                own,
+                openMachine ->
+                        new ReplicaBootstrap(
+                                settings, entry.record(), directory, log(group), openMachine));
+    }
+
+    /**
+     * Returns a builder with the host's settings, whose machine is closed with {@code directory}.
+     */
+    RaftNodeBuilder<R> newBuilder(long group, long memberId, ReplicaDirectory directory)
+            throws IOException {
+        RaftNodeBuilder<R> builder =
+                Arguments.requireNonNull(
+                        "the factory's result",
+                        factory.create(
+                                new GroupReplica(group, memberId, directory.machineDirectory())));
+        builder.claimForHost(config ->
+                settings.limits().fit(config.withPriority(leadership.preferenceOf(group))));
+        if (builder.machine() instanceof AutoCloseable machine) {
+            directory.onClose(() -> close(group, machine));
+        }
+        builder.requireOnlyGroupSettings();
+        builder.cluster(settings.nameOf(group))
+                .directory(directory.path())
+                .self(memberId)
+                .electionTimeout(settings.electionTimeout())
+                .executor(callbacks);
+        PeerTls tls = settings.tls();
+        if (tls != null) {
+            return builder.tls(tls);
+        }
+        return settings.urls().plaintextAllowed() ? builder.plaintext() : builder;
+    }
+
+    private void close(long group, AutoCloseable machine) {
+        try {
+            machine.close();
+        } catch (Exception failure) {
+            log(group).log(Level.WARNING, "closing the state machine failed", failure);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.jangada.embedded;
+
+import io.jangada.tls.Demands;
+import io.jangada.tls.Identity;
+import io.jangada.tls.Names;
+import io.jangada.tls.Tls;
+import io.jangada.tls.Trust;
+import io.jangada.transport.Address;
+import io.jangada.transport.PeerTls;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+
+/** A builder's TLS setting, whose files are read at the start. */
+interface TlsSource {
+    PeerTls load() throws IOException;
+
+    static TlsSource ofPem(Path authority, Path certificate, Path key) {
+        Arguments.requireNonNull("tls authority", authority);
+        Arguments.requireNonNull("tls certificate", certificate);
+        Arguments.requireNonNull("tls key", key);
+        return () -> {
+            try {
+                Identity identity = Identity.of(certificate, key);
+                Trust trust = Trust.of(authority, null, Demands.NONE);
+                return new PeerTls(
+                        identity, identity, trust, true, Tls.PROTOCOLS, List.of(), Names::covers);
+            } catch (IOException unusable) {
+                String what =
+                        unusable instanceof FileSystemException
+                                ? unusable.toString()
+                                : unusable.getMessage();
+                throw new IOException("tls: " + what, unusable);
+            }
+        };
+    }
+
+    /** Refuses a PEM certificate that the peers would refuse for the address of {@code owner}. */
+    static void requireCovers(@Nullable PeerTls tls, Address own, String owner) throws IOException {
+        if (tls != null && tls.serves() instanceof Identity pem) {
+            X509Certificate certificate = pem.certificate();
+            if (!tls.proof().test(certificate, own.host())) {
+                throw new IOException(
+                        "tls: the certificate of %s has no subject alternative name for %s, the host of %s"
+                                .formatted(
+                                        certificate.getSubjectX500Principal(), own.host(), owner));
+            }
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package io.jangada.embedded.internal.group;
+
+import io.jangada.embedded.internal.LibraryRecords;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.raft.ServerId;
+import io.jangada.transport.Addresses;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * What a host remembers of one group. embedded/DESIGN.md describes the format.
+ *
+ * @param key identifies the replica on this host, and is never reused; 0 if there was none
+ * @param replaces the id of the member that this replica is moved from, or 0
+ * @param record a tombstone's lists the members that the replica knew last
+ */
+public record CatalogEntry(long group, long key, State state, long replaces, ClusterRecord record) {
+    public static final int BYTES_MAX = 60_000;
+
+    private static final String HEADER = "jangada replica 1";
+    private static final ClusterRecord NO_RECORD =
+            ClusterRecord.of("", 0, new ServerId(1), "", ClusterRecord.Mode.JOINED, Addresses.NONE);
+
+    /** The names are stored and sent. */
+    public enum State {
+        ABSENT,
+        /** The replica has never run, so its files are of no value. */
+        RESERVED,
+        /** The replica has storage, and may have voted. */
+        LIVE,
+        /** The entry cannot be read. The replica's files stay, and it does not run. */
+        DAMAGED,
+        /** The tombstone of a replica whose group continues elsewhere. */
+        REMOVED,
+        /** The tombstone of a group. */
+        DELETED
+    }
+
+    public static CatalogEntry absent(long group) {
+        return new CatalogEntry(group, 0, State.ABSENT, 0, NO_RECORD);
+    }
+
+    static CatalogEntry damaged(long group, long key) {
+        return new CatalogEntry(group, key, State.DAMAGED, 0, NO_RECORD);
+    }
+
+    /** A replica to reserve, on a host whose entry has {@code expectedKey}. */
+    public static CatalogEntry wanted(
+            long group, long expectedKey, long replaces, ClusterRecord record) {
+        return new CatalogEntry(group, expectedKey, State.RESERVED, replaces, record);
+    }
+
+    public boolean hasReplica() {
+        return state == State.RESERVED || state == State.LIVE || state == State.DAMAGED;
+    }
+
+    public boolean isLive() {
+        return state == State.LIVE;
+    }
+
+    public boolean hasRecord() {
+        return !record.name().isEmpty();
+    }
+
+    /** A restored or forced group has the id of its predecessor, and another cluster id. */
+    public boolean isOf(long clusterId) {
+        return hasRecord() && record.clusterId() == clusterId;
+    }
+
+    public boolean isSameMember(CatalogEntry other) {
+        return isOf(other.record.clusterId()) && record.memberId().equals(other.record.memberId());
+    }
+
+    /** The URLs of the group's hosts. */
+    public List<String> hosts() {
+        return record.knownMembers().stream().map(member -> member.peerUrls().getFirst()).toList();
+    }
+
+    public CatalogEntry withMembers(Addresses members) {
+        return with(
+                state,
+                ClusterRecord.of(
+                        record.name(),
+                        record.clusterId(),
+                        record.memberId(),
+                        record.initialCluster(),
+                        record.mode(),
+                        members));
+    }
+
+    CatalogEntry with(State next, ClusterRecord nextRecord) {
+        return new CatalogEntry(group, key, next, replaces, nextRecord);
+    }
+
+    CatalogEntry withKey(long next) {
+        return new CatalogEntry(group, next, state, replaces, record);
+    }
+
+    public String encode() {
+        String fields = group + " " + key + " " + state + " " + replaces;
+        return String.join(
+                "\n",
+                HEADER,
+                fields,
+                LibraryRecords.checksum(List.of(fields)),
+                LibraryRecords.encode(record));
+    }
+
+    /** Throws if the text is not the result of {@link #encode}. */
+    public static CatalogEntry decode(String text) throws IOException {
+        String[] lines = text.split("\n", 4);
+        if (lines.length < 4
+                || !lines[0].equals(HEADER)
+                || !lines[2].equals(LibraryRecords.checksum(List.of(lines[1])))) {
+            throw new IOException("the catalog entry is corrupt");
+        }
+        try {
+            String[] fields = lines[1].split(" ", -1);
+            long group = Long.parseLong(fields[0]);
+            if (group < 0) {
+                throw new IOException("the catalog entry has the negative group id " + group);
+            }
+            return new CatalogEntry(
+                    group,
+                    Long.parseLong(fields[1]),
+                    State.valueOf(fields[2]),
+                    Long.parseLong(fields[3]),
+                    LibraryRecords.decode(lines[3]));
+        } catch (IllegalArgumentException
+                | IllegalStateException
+                | IndexOutOfBoundsException invalid) {
+            throw new IOException("the catalog entry is corrupt", invalid);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.jangada.embedded.internal.group;
+
+import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.thread.PartRunner;
+import io.jangada.node.internal.thread.PartScheduler;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BiConsumer;
+
+/** A host's scheduler as one of its groups sees it, which names that group in logs and errors. */
+public record GroupScheduler(PartScheduler shared, long group, GroupLogs logs)
+        implements PartScheduler {
+    @Override
+    public long now() {
+        return shared.now();
+    }
+
+    @Override
+    public PartRunner newRunner(
+            String memberId,
+            BiConsumer<String, Throwable> onFailure,
+            @Nullable ScheduledExecutorService loop) {
+        return shared.newRunner("group-" + group, onFailure, loop);
+    }
+
+    @Override
+    public @Nullable HostBudget budget() {
+        return shared.budget();
+    }
+
+    @Override
+    public System.Logger logger(System.Logger target) {
+        return logs.of(group, target);
+    }
+}

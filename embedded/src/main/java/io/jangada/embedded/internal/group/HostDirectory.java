@@ -1,0 +1,148 @@
+package io.jangada.embedded.internal.group;
+
+import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.LibraryRecords;
+import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.node.Chance;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.DurableText;
+import io.jangada.node.storage.FileDisk;
+import io.jangada.node.storage.ReadOnlyDisk;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The directory of a {@code RaftHost}, which embedded/DESIGN.md describes. It is locked until it is
+ * closed.
+ */
+public final class HostDirectory implements Closeable {
+    private static final String HEADER = "jangada host 1";
+    private static final int RECORD_BYTES_MAX = 4096;
+
+    private final Path path;
+    private final Disk lock;
+
+    private HostDirectory(Path path, Disk lock) {
+        this.path = path;
+        this.lock = lock;
+    }
+
+    /** Creates the directory if it does not exist. */
+    public static HostDirectory lock(Path path) throws IOException {
+        if (Stream.of(
+                        DataDirectory.CLUSTER,
+                        DataDirectory.MEMBER,
+                        DataDirectory.RESTORING,
+                        "identity")
+                .anyMatch(name -> Files.exists(path.resolve(name)))) {
+            throw new IOException(
+                    "directory %s belongs to a single RaftNode or server, not to a RaftHost; restoreGroup takes a RaftNode's backup"
+                            .formatted(path));
+        }
+        try {
+            Disk disk = FileDisk.open(path);
+            disk.lock(lockOwner());
+            return new HostDirectory(path.toAbsolutePath(), disk);
+        } catch (FileSystemException unusable) {
+            throw new IOException("directory " + path + " cannot be used: " + unusable, unusable);
+        }
+    }
+
+    static HostDirectory lockToRead(Path path) throws IOException {
+        if (!Files.isRegularFile(path.resolve(LibraryDirectory.HOST))) {
+            throw new IOException(path + " is not the directory of a RaftHost");
+        }
+        Disk disk = ReadOnlyDisk.open(path, (file, bytes) -> {});
+        try {
+            disk.lock(lockOwner());
+            return new HostDirectory(path, disk);
+        } catch (IOException | RuntimeException inUse) {
+            try (disk) {
+                throw inUse;
+            }
+        }
+    }
+
+    static String lockOwner() {
+        return "process %d (start %x)"
+                .formatted(ProcessHandle.current().pid(), Chance.system().bits());
+    }
+
+    /** Records the host in a new directory, and refuses that of another host. */
+    public void claim(String cluster, String url) throws IOException {
+        Path file = path.resolve(LibraryDirectory.HOST);
+        List<String> own = List.of(HEADER, cluster, url);
+        if (!Files.exists(file)) {
+            DurableText.write(
+                    file, String.join("\n", own) + "\n" + LibraryRecords.checksum(own) + "\n");
+            return;
+        }
+        List<String> lines =
+                Files.size(file) > RECORD_BYTES_MAX
+                        ? List.of()
+                        : new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                                .lines()
+                                .toList();
+        if (lines.isEmpty()
+                || !lines.getLast()
+                        .equals(LibraryRecords.checksum(lines.subList(0, lines.size() - 1)))) {
+            throw new IOException(
+                    file + " is corrupt; if this is the host's own directory, delete that file");
+        }
+        if (lines.size() != own.size() + 1 || !lines.getFirst().equals(HEADER)) {
+            throw new IOException(file + " was written by a newer release of Jangada");
+        }
+        if (!lines.subList(0, own.size()).equals(own)) {
+            throw new IOException(
+                    "directory %s belongs to host %s of cluster \"%s\", not to %s of \"%s\""
+                            .formatted(path, lines.get(2), lines.get(1), url, cluster));
+        }
+    }
+
+    Path catalog() {
+        return path.resolve("catalog");
+    }
+
+    Path log() {
+        return path.resolve("log");
+    }
+
+    private Path groups() {
+        return path.resolve("groups");
+    }
+
+    Path replica(long group) {
+        return groups().resolve(Long.toString(group));
+    }
+
+    /** The groups that have files. */
+    List<Long> listReplicas() throws IOException {
+        FileDisk.create(groups());
+        try (Stream<Path> all = Files.list(groups())) {
+            return all.map(each -> each.getFileName().toString())
+                    .filter(name -> name.matches("[0-9]{1,19}"))
+                    .map(Long::parseUnsignedLong)
+                    .toList();
+        }
+    }
+
+    /** It is durable, so that a later replica cannot inherit a file. */
+    void deleteReplica(long group) throws IOException {
+        if (Files.exists(replica(group))) {
+            LibraryDirectory.deleteTree(replica(group));
+            DurableText.force(groups());
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        lock.close();
+    }
+}

@@ -1,0 +1,97 @@
+package io.jangada.embedded.internal.group;
+
+import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Limits;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * One use of a replica's files. The host's catalog has its record, and the host's lock covers it.
+ */
+public final class ReplicaDirectory extends LibraryDirectory {
+    private final HostStorage storage;
+    private final long group;
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private volatile Runnable closeMachine = () -> {};
+
+    public ReplicaDirectory(HostStorage storage, long group) {
+        super(storage.directory().replica(group));
+        this.storage = storage;
+        this.group = group;
+    }
+
+    public Path machineDirectory() {
+        return path.resolve("machine");
+    }
+
+    /** Sets what {@link #close} runs, when the state machine gets no more calls. */
+    public void onClose(Runnable action) {
+        closeMachine = action;
+    }
+
+    @Override
+    public void lock() {}
+
+    @Override
+    public void requireNoHost() {}
+
+    /** The catalog does not let an unfinished replica start. */
+    @Override
+    public void requireNoUnfinishedRestore() {}
+
+    @Override
+    public ClusterRecord readRecord() throws IOException {
+        CatalogEntry entry = storage.catalog().get(group);
+        if (entry.isLive() && !hasIdentity()) {
+            throw refusal("the replica's files are lost; replace it with addReplica");
+        }
+        return entry.record();
+    }
+
+    /** A reserved replica already has its record. */
+    @Override
+    public void writeRecord(ClusterRecord record) throws IOException {
+        if (storage.catalog().get(group).isLive()) {
+            markLive(record);
+        }
+    }
+
+    public void markLive(ClusterRecord record) throws IOException {
+        storage.catalog().markLive(group, record);
+    }
+
+    @Override
+    public Disk openMemberDisk() throws IOException {
+        return storage.log()
+                .attach(
+                        storage.catalog().get(group).key(),
+                        storage.files().open(path.resolve(MEMBER)));
+    }
+
+    @Override
+    public Limits limits() {
+        return storage.limits();
+    }
+
+    /** Completes when neither a member nor its state machine uses the files. */
+    public CompletableFuture<Void> whenReleased() {
+        return released;
+    }
+
+    @Override
+    public void close() {
+        if (!closing.getAndSet(true)) {
+            try {
+                closeMachine.run();
+            } finally {
+                released.complete(null);
+            }
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.jangada.embedded.internal.group;
+
+import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.node.internal.sharedlog.SharedLog;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.ReadOnlyDisk;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Locale;
+
+/** One replica of a stopped host, for reading. The host cannot start until this is closed. */
+public final class StoppedReplicaDirectory extends LibraryDirectory {
+    private final HostDirectory host;
+    private final ClusterRecord record;
+
+    private StoppedReplicaDirectory(HostDirectory host, CatalogEntry entry) {
+        super(host.replica(entry.group()));
+        this.host = host;
+        this.record = entry.record();
+    }
+
+    public static StoppedReplicaDirectory open(Path path, long group) throws IOException {
+        HostDirectory host = HostDirectory.lockToRead(path);
+        try (Disk catalog = ReadOnlyDisk.open(host.catalog(), (file, bytes) -> {});
+                Disk log = ReadOnlyDisk.open(host.log(), (file, bytes) -> {})) {
+            CatalogEntry entry = GroupCatalog.find(catalog, group);
+            if (!entry.isLive()) {
+                throw new IOException(
+                        "directory %s has no usable replica of group %d: it is %s"
+                                .formatted(
+                                        path,
+                                        group,
+                                        entry.state().name().toLowerCase(Locale.ROOT)));
+            }
+            if (SharedLog.hasUnreplayedWrites(log, entry.key())) {
+                throw new IOException(
+                        "the files of group %d lack writes that only the shared log has; start and close the host of %s once"
+                                .formatted(group, path));
+            }
+            return new StoppedReplicaDirectory(host, entry);
+        } catch (IOException | RuntimeException failure) {
+            try (host) {
+                throw failure;
+            }
+        }
+    }
+
+    @Override
+    public void requireNoHost() {}
+
+    @Override
+    public ClusterRecord readRecord() {
+        return record;
+    }
+
+    @Override
+    public void close() throws IOException {
+        host.close();
+    }
+}

@@ -1,0 +1,163 @@
+package io.jangada.embedded.internal.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.embedded.internal.group.CatalogEntry.State;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.ClusterRecord.Mode;
+import io.jangada.raft.ServerId;
+import io.jangada.transport.Addresses;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.util.List;
+
+class GroupCatalogTest {
+    private static final CatalogEntry FOUNDER = founder(7);
+    private static final CatalogEntry JOINER =
+            CatalogEntry.wanted(7, 1, 0, record(1, 100, Mode.JOINED));
+    private static final ClusterRecord RESTORED = record(2, 1, Mode.BEGUN);
+
+    private interface Change {
+        void apply(GroupCatalog catalog) throws IOException;
+    }
+
+    private static final List<Change> LIFE =
+            List.of(
+                    catalog -> catalog.reserve(FOUNDER),
+                    catalog -> catalog.markLive(7, FOUNDER.record()),
+                    catalog -> catalog.remove(catalog.get(7)),
+                    catalog -> catalog.reserve(JOINER),
+                    catalog -> catalog.markLive(7, JOINER.record()),
+                    catalog -> catalog.delete(7, JOINER.record()),
+                    catalog -> catalog.reserveRestored(7, RESTORED),
+                    catalog -> catalog.markLive(7, RESTORED));
+
+    private CrashingDisk disk = new CrashingDisk();
+
+    private static ClusterRecord record(long clusterId, long member, Mode mode) {
+        return ClusterRecord.of(
+                "c.7",
+                clusterId,
+                new ServerId(member),
+                "c.7 x",
+                mode,
+                Addresses.NONE.with(new ServerId(1), List.of("http://127.0.0.1:1")));
+    }
+
+    private static CatalogEntry founder(long group) {
+        return CatalogEntry.wanted(group, 0, 0, record(1, 1, Mode.BEGUN));
+    }
+
+    private GroupCatalog open() throws IOException {
+        return GroupCatalog.open(disk, 2, 3);
+    }
+
+    private GroupCatalog after(int changes) throws IOException {
+        disk = new CrashingDisk();
+        for (Change change : LIFE.subList(0, changes)) {
+            change.apply(open());
+        }
+        return open();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"power cut", "power cut that keeps names", "kill"})
+    void everyChangeIsAtomicDurableAndRepeatableAfterACrashAtEachOperation(String crash)
+            throws IOException {
+        for (int step = 0; step < LIFE.size(); step++) {
+            CatalogEntry next = after(step + 1).get(7);
+            boolean returned = false;
+            for (int operations = 0; !returned; operations++) {
+                GroupCatalog catalog = after(step);
+                CatalogEntry before = catalog.get(7);
+                disk.changesLeft = operations;
+                try {
+                    LIFE.get(step).apply(catalog);
+                    returned = true;
+                } catch (IOException crashed) {
+                    assertThat(crashed).hasMessage("crashed");
+                }
+                disk.changesLeft = Integer.MAX_VALUE;
+                if (!crash.equals("kill")) {
+                    disk.cutPower(crash.endsWith("names"));
+                }
+                CatalogEntry found = open().get(7);
+                assertThat(found).isIn(next, returned ? next : before);
+                disk.cutPower(false);
+                assertThat(open().get(7)).isEqualTo(found);
+
+                LIFE.get(step).apply(open());
+                assertThat(open().get(7).withKey(0)).isEqualTo(next.withKey(0));
+                assertThat(disk.list()).hasSize(1);
+            }
+        }
+    }
+
+    @Test
+    void lateCreationRevivesNothing() throws IOException {
+        for (int changes = 3; changes <= LIFE.size(); changes++) {
+            GroupCatalog catalog = after(changes);
+            assertThatThrownBy(() -> catalog.reserve(FOUNDER))
+                    .hasMessageMatching("group 7 .*(already|deleted).*");
+            assertThatThrownBy(() -> catalog.requireReserved(FOUNDER))
+                    .hasMessageContaining("deleted or lost");
+        }
+        GroupCatalog overtaken = after(0);
+        overtaken.delete(7, FOUNDER.record());
+        assertThatThrownBy(() -> overtaken.reserve(FOUNDER)).hasMessageContaining("was deleted");
+    }
+
+    @Test
+    void lateJoinIsRefusedBehindALaterTombstone() throws IOException {
+        GroupCatalog catalog = after(5);
+        catalog.remove(catalog.get(7));
+        catalog.reserve(CatalogEntry.wanted(7, 2, 0, record(1, 101, Mode.JOINED)));
+        catalog.remove(catalog.get(7));
+        assertThatThrownBy(() -> catalog.reserve(JOINER)).hasMessageContaining("has changed");
+    }
+
+    @Test
+    void lateRemovalAndDeletionSpareASuccessor() throws IOException {
+        CatalogEntry first = after(2).get(7);
+        GroupCatalog catalog = after(LIFE.size());
+        catalog.remove(first);
+        catalog.delete(7, first.record());
+        assertThat(catalog.get(7).state()).isEqualTo(State.LIVE);
+
+        catalog.delete(7, RESTORED);
+        assertThatThrownBy(() -> catalog.reserveRestored(7, RESTORED))
+                .hasMessageContaining("withToken");
+    }
+
+    @Test
+    void damageToAnyByteAffectsOneGroupAndKeepsItsKey() throws IOException {
+        after(2).reserve(founder(8));
+        byte[] content = disk.content("7-1");
+        for (int i = 0; i < content.length; i++) {
+            content[i] ^= 1;
+            assertThat(open().replicas())
+                    .containsOnly(CatalogEntry.damaged(7, 1), founder(8).withKey(2));
+            assertThatThrownBy(() -> open().reserve(FOUNDER))
+                    .hasMessageContaining("already exists");
+            content[i] ^= 1;
+        }
+    }
+
+    @Test
+    void refusesGroupsAboveItsLimits() throws IOException {
+        GroupCatalog catalog = after(2);
+        catalog.reserve(founder(8));
+        assertThatThrownBy(() -> catalog.reserve(founder(9)))
+                .hasMessageContaining("limit of 2 groups");
+        catalog.remove(catalog.get(8));
+        catalog.reserve(founder(9));
+        catalog.remove(catalog.get(9));
+        assertThatThrownBy(() -> catalog.reserve(founder(10)))
+                .hasMessageContaining("limit of 3 group ids");
+    }
+}
