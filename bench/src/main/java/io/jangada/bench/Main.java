@@ -29,6 +29,7 @@ import java.util.List;
             JoinCommand.class,
             StoreCommand.class,
             RangesCommand.class,
+            GroupsCommand.class,
             CapacityCommand.class,
             MicroCommand.class
         },

@@ -10,6 +10,8 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
+import com.alipay.sofa.jraft.rpc.RpcServer;
 
 import io.jangada.bench.cluster.LoopbackPorts;
 import io.jangada.bench.cluster.Polling;
@@ -25,8 +27,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Three SOFAJRaft nodes in this JVM, with jraft's own RPC and default log storage. The log and the
- * vote are fsynced; the other settings are the defaults.
+ * Three SOFAJRaft nodes for each group in this JVM, with jraft's own RPC and default log storage.
+ * The log and the vote are fsynced, and several groups share their port and timers; the other
+ * settings are the defaults.
  */
 final class JraftLibraryCluster implements LibraryCluster {
     private static final String GROUP = "bench";
@@ -34,21 +37,31 @@ final class JraftLibraryCluster implements LibraryCluster {
     /** A member and the checksum of what it has applied. */
     private record JraftMember(RaftGroupService service, Node node, CommandChecksum sum) {}
 
-    private final List<JraftMember> members = new ArrayList<>();
-    private volatile Node leader;
+    private final List<RpcServer> servers = new ArrayList<>();
+    private final List<List<JraftMember>> groups = new ArrayList<>();
+    private final boolean shared;
+    private volatile List<Node> leaders = List.of();
 
-    JraftLibraryCluster(Path directory) throws IOException {
+    JraftLibraryCluster(int groupCount, Path directory) throws IOException {
+        shared = groupCount > 1;
         List<PeerId> peers = new ArrayList<>();
         for (int port : LoopbackPorts.free(MEMBERS)) {
             peers.add(new PeerId("127.0.0.1", port));
+            servers.add(
+                    RaftRpcServerFactory.createAndStartRaftRpcServer(
+                            peers.getLast().getEndpoint()));
         }
-        for (int i = 0; i < MEMBERS; i++) {
-            members.add(member(directory.resolve("jraft" + (i + 1)), peers.get(i), peers));
+        for (int group = 0; group < groupCount; group++) {
+            List<JraftMember> members = new ArrayList<>();
+            String name = GROUP + group;
+            for (int i = 0; i < MEMBERS; i++) {
+                members.add(member(directory.resolve("jraft" + (i + 1), name), name, i, peers));
+            }
+            groups.add(members);
         }
-        leader = members.getFirst().node();
     }
 
-    private static JraftMember member(Path directory, PeerId self, List<PeerId> peers)
+    private JraftMember member(Path directory, String group, int host, List<PeerId> peers)
             throws IOException {
         Files.createDirectories(directory);
         RaftOptions raft = new RaftOptions();
@@ -62,8 +75,14 @@ final class JraftLibraryCluster implements LibraryCluster {
         options.setFsm(new JraftChecksumStateMachine(sum));
         options.setLogUri(directory.resolve("log").toString());
         options.setRaftMetaUri(directory.resolve("meta").toString());
-        RaftGroupService service = new RaftGroupService(GROUP, self, options);
-        return new JraftMember(service, service.start(), sum);
+        options.setSharedTimerPool(shared);
+        options.setSharedElectionTimer(shared);
+        options.setSharedVoteTimer(shared);
+        options.setSharedStepDownTimer(shared);
+        options.setSharedSnapshotTimer(shared);
+        RaftGroupService service =
+                new RaftGroupService(group, peers.get(host), options, servers.get(host), true);
+        return new JraftMember(service, service.start(false), sum);
     }
 
     private static final class JraftChecksumStateMachine extends StateMachineAdapter {
@@ -87,31 +106,32 @@ final class JraftLibraryCluster implements LibraryCluster {
 
     @Override
     public void propose(byte[] command, Consumer<@Nullable String> done) {
-        leader.apply(
-                new Task(
-                        ByteBuffer.wrap(command),
-                        status -> done.accept(status.isOk() ? null : status.toString())));
+        LibraryCluster.groupOf(command, leaders)
+                .apply(
+                        new Task(
+                                ByteBuffer.wrap(command),
+                                status -> done.accept(status.isOk() ? null : status.toString())));
     }
 
     @Override
     public void locateLeader() {
-        leader =
-                Polling.until(
-                        "jraft elected no leader",
-                        () ->
-                                members.stream()
-                                        .map(JraftMember::node)
-                                        .filter(Node::isLeader)
-                                        .findFirst());
+        leaders = groups.stream().map(JraftLibraryCluster::leaderOf).toList();
+    }
+
+    private static Node leaderOf(List<JraftMember> members) {
+        return Polling.until(
+                "jraft elected no leader",
+                () -> members.stream().map(JraftMember::node).filter(Node::isLeader).findFirst());
     }
 
     @Override
     public AppliedTotals applied(int member) {
-        return members.get(member).sum().current();
+        return AppliedTotals.of(groups.stream().map(group -> group.get(member).sum()).toList());
     }
 
     @Override
     public void close() {
-        members.forEach(member -> member.service().shutdown());
+        groups.stream().flatMap(List::stream).forEach(member -> member.service().shutdown());
+        servers.forEach(RpcServer::shutdown);
     }
 }

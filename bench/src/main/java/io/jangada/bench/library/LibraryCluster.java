@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
@@ -25,14 +26,30 @@ interface LibraryCluster extends AutoCloseable {
     }
 
     /** The number of commands that a member applied, and the sum of their first eight bytes. */
-    record AppliedTotals(long count, long sum) {}
+    record AppliedTotals(long count, long sum) {
+        static AppliedTotals of(List<CommandChecksum> replicas) {
+            List<AppliedTotals> each = replicas.stream().map(CommandChecksum::current).toList();
+            return new AppliedTotals(
+                    each.stream().mapToLong(AppliedTotals::count).sum(),
+                    each.stream().mapToLong(AppliedTotals::sum).sum());
+        }
+    }
 
-    /** Starts three members under {@code directory}. */
-    static LibraryCluster start(LibraryProduct product, Path directory) throws IOException {
+    /** Starts three members of each group under {@code directory}. */
+    static LibraryCluster start(LibraryProduct product, int groups, Path directory)
+            throws IOException {
         return switch (product) {
-            case JANGADA -> new JangadaLibraryCluster(directory);
-            case JRAFT -> new JraftLibraryCluster(directory);
+            case JANGADA ->
+                    groups == 1
+                            ? new JangadaLibraryCluster(directory)
+                            : new HostedLibraryCluster(groups, directory);
+            case JRAFT -> new JraftLibraryCluster(groups, directory);
         };
+    }
+
+    /** Deals the commands out to the groups, by the number in their first eight bytes. */
+    static <T> T groupOf(byte[] command, List<T> groups) {
+        return groups.get(Math.floorMod(ByteBuffer.wrap(command).getLong(), groups.size()));
     }
 
     /**

@@ -64,7 +64,7 @@ final class LibraryLoadTest {
     @Test
     @Tag("slow")
     void threeRealMembersApplyEverything(@TempDir Path directory) throws Exception {
-        try (LibraryCluster cluster = LibraryCluster.start(LibraryProduct.JANGADA, directory)) {
+        try (LibraryCluster cluster = LibraryCluster.start(LibraryProduct.JANGADA, 1, directory)) {
             LibraryLoad load = new LibraryLoad(cluster);
 
             LoadMeasurement alone = load.run(1, 0.5);

@@ -1,0 +1,131 @@
+package io.jangada.bench.library;
+
+import com.google.gson.Gson;
+
+import io.jangada.bench.cluster.ExternalCommands;
+
+import java.io.BufferedReader;
+import java.io.Closeable;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A JVM on this class path, so that its resources can be measured separately. The child responds to
+ * each line of its standard input with one line of JSON, and exits at the end of its input.
+ */
+final class ChildJvm implements Closeable {
+    private static final long EXIT_TIMEOUT_SECONDS = 15;
+    private static final String READY = "ready";
+    private static final Gson JSON = new Gson();
+
+    /** The child's side. */
+    interface CommandHandler {
+        Object respond(String[] words) throws IOException, InterruptedException;
+    }
+
+    private final String label;
+    private final Path log;
+    private final Process process;
+    private final PrintWriter commands;
+    private final BufferedReader responses;
+
+    private ChildJvm(String label, Path log, Process process) {
+        this.label = label;
+        this.log = log;
+        this.process = process;
+        this.commands = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
+        this.responses = process.inputReader(StandardCharsets.UTF_8);
+    }
+
+    /** Returns when {@code main} has called {@link #serve}. */
+    static ChildJvm start(String label, Path directory, Class<?> main, String... arguments)
+            throws IOException {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-Xmx3g",
+                                "--enable-native-access=ALL-UNNAMED",
+                                "--sun-misc-unsafe-memory-access=allow",
+                                "-XX:+UseCompactObjectHeaders",
+                                // Otherwise jraft's RPC layer logs into the user's home directory.
+                                "-Dsofa.middleware.log.disable=true",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                main.getName()));
+        command.addAll(List.of(arguments));
+        Path log = directory.resolve(label + ".log");
+        // An overloaded jraft writes diagnostic dumps into its working directory.
+        Process process =
+                new ProcessBuilder(command)
+                        .directory(directory.toFile())
+                        .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                        .start();
+        ChildJvm started = new ChildJvm(label, log, process);
+        try {
+            // JVM options may cause other output first.
+            while (!started.readResponse().equals(READY)) {}
+            return started;
+        } catch (IOException failed) {
+            started.close();
+            throw failed;
+        }
+    }
+
+    <T> T ask(String command, Class<T> type) throws IOException {
+        commands.println(command);
+        return JSON.fromJson(readResponse(), type);
+    }
+
+    private String readResponse() throws IOException {
+        String line = responses.readLine();
+        if (line == null) {
+            List<String> logLines = Files.readAllLines(log);
+            throw new IOException(
+                    label
+                            + " failed: "
+                            + (logLines.isEmpty() ? "its log is empty" : logLines.getLast()));
+        }
+        return line;
+    }
+
+    long cpuNanos() {
+        return process.info().totalCpuDuration().orElseThrow().toNanos();
+    }
+
+    void kill() throws InterruptedException {
+        process.destroyForcibly().waitFor();
+    }
+
+    @Override
+    public void close() {
+        commands.close();
+        ExternalCommands.awaitExitOrKill(process, EXIT_TIMEOUT_SECONDS);
+    }
+
+    /** Serves the parent's commands, in the child. */
+    static void serve(CommandHandler handler) throws IOException, InterruptedException {
+        PrintStream output = new PrintStream(new FileOutputStream(FileDescriptor.out), true);
+        BufferedReader input =
+                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        output.println(READY);
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            output.println(JSON.toJson(handler.respond(line.split(" ", -1))));
+        }
+    }
+
+    /** Ends the child, with the reason as the last line of its log. */
+    static void fail(Exception cause) {
+        System.err.println(cause.getMessage());
+        Runtime.getRuntime().halt(1);
+    }
+}
