@@ -19,6 +19,7 @@
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>transport</artifactId></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>embedded</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>client</artifactId></dependency>
   </dependencies>
   <build>

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.IntStream;
 
 /**
  * The entry point of {@code jangada example}: runs one example, in a temporary directory or as a
@@ -42,8 +43,16 @@ final class Main {
             case "lock" -> LockService.run(directory, System.out::println);
             case "log" -> ReplicatedLog.run(directory, System.out::println);
             case "join" -> JoiningMember.run(directory, addresses(), System.out::println);
+            case "shards" ->
+                    ShardedLedger.run(
+                            directory,
+                            IntStream.rangeClosed(1, 4)
+                                    .mapToObj(id -> "127.0.0.1:2402" + id)
+                                    .toList(),
+                            System.out::println);
             default -> {
-                System.err.println("Usage: jangada example lock|log|join|client [ENDPOINT...]");
+                System.err.println(
+                        "Usage: jangada example lock|log|join|shards|client [ENDPOINT...]");
                 System.err.println("       jangada example secure CERTIFICATES ENDPOINT...");
                 System.exit(1);
             }

@@ -50,7 +50,7 @@ enum ProjectModule {
             case TRANSPORT -> Set.of(NODE);
             case EMBEDDED -> Set.of(TRANSPORT, TLS);
             case MICROMETER -> Set.of(EMBEDDED);
-            case EXAMPLES -> Set.of(TRANSPORT, CLIENT);
+            case EXAMPLES -> Set.of(EMBEDDED, CLIENT);
             case CLIENT -> Set.of(API, TLS);
             case SERVER -> Set.of(DATABASE, ROCKSDB, EMBEDDED, API, WEB);
             case PLAYGROUND -> Set.of(SIM, WEB);
