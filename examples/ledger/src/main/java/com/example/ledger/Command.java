@@ -1,6 +1,6 @@
 package com.example.ledger;
 
-import io.jangada.raft.Bytes;
+import io.jangada.node.RaftCodec;
 
 /**
  * A change of the ledger. The Raft log holds it as text, such as {@code transfer anna ben 30}.
@@ -8,21 +8,19 @@ import io.jangada.raft.Bytes;
  * <p>Members replay old commands after a restart, so a later release must parse them the same way.
  */
 sealed interface Command {
-    record Deposit(String account, long amount) implements Command {
-        @Override
-        public Bytes encode() {
-            return Bytes.utf8("deposit " + account + " " + amount);
-        }
-    }
+    RaftCodec<Command> CODEC = RaftCodec.ofText("ledger-command", Command::text, Command::parse);
 
-    record Transfer(String from, String to, long amount) implements Command {
-        @Override
-        public Bytes encode() {
-            return Bytes.utf8("transfer " + from + " " + to + " " + amount);
-        }
-    }
+    record Deposit(String account, long amount) implements Command {}
 
-    Bytes encode();
+    record Transfer(String from, String to, long amount) implements Command {}
+
+    default String text() {
+        return switch (this) {
+            case Deposit(String account, long amount) -> "deposit " + account + " " + amount;
+            case Transfer(String from, String to, long amount) ->
+                    "transfer " + from + " " + to + " " + amount;
+        };
+    }
 
     /** Parses a command, or throws an {@link IllegalArgumentException} that says what is wrong. */
     static Command parse(String text) {

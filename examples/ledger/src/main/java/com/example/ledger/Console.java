@@ -75,7 +75,7 @@ final class Console {
 
     private String submit(Command command) {
         try (RaftSession<Result> session = node.openSession().join()) {
-            return switch (session.propose(command.encode()).join()) {
+            return switch (session.propose(Command.CODEC, command).join()) {
                 case Applied<Result> applied -> applied.result().name();
                 case Rejected<Result> rejected -> "not applied: " + rejected.message();
                 case Unknown<Result> unknown -> "may have been applied: " + unknown.message();
@@ -88,7 +88,7 @@ final class Console {
         Map<Result, Long> results = new EnumMap<>(Result.class);
         try (RaftSession<Result> session = node.openSession().join()) {
             for (long i = 0; i < count; i++) {
-                Result result = session.propose(command.encode()).join().orElseThrow();
+                Result result = session.propose(Command.CODEC, command).join().orElseThrow();
                 results.merge(result, 1L, Long::sum);
             }
             return results.toString();

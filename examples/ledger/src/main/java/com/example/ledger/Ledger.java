@@ -3,9 +3,9 @@ package com.example.ledger;
 import com.example.ledger.Command.Deposit;
 import com.example.ledger.Command.Transfer;
 
+import io.jangada.node.RaftCodec;
 import io.jangada.node.StreamingStateMachine;
-import io.jangada.node.session.ResultCodec;
-import io.jangada.raft.Bytes;
+import io.jangada.node.TypedStateMachine;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -17,12 +17,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The replicated state. The member's apply thread makes every call, so it needs no locks. */
-final class Ledger implements StreamingStateMachine<Ledger.Result> {
+final class Ledger
+        implements TypedStateMachine<Command, Ledger.Result>, StreamingStateMachine<Ledger.Result> {
     enum Result {
         OK,
         INSUFFICIENT_FUNDS,
-        LEDGER_FULL,
-        MALFORMED
+        LEDGER_FULL
     }
 
     // Sorted, so that equal states give equal snapshots. Empty accounts have no entry.
@@ -30,13 +30,12 @@ final class Ledger implements StreamingStateMachine<Ledger.Result> {
     private long deposited;
 
     @Override
-    public Result apply(long index, Bytes bytes) {
-        Command command;
-        try {
-            command = Command.parse(bytes.text());
-        } catch (IllegalArgumentException e) {
-            return Result.MALFORMED; // An exception would stop every member.
-        }
+    public RaftCodec<Command> commandCodec() {
+        return Command.CODEC;
+    }
+
+    @Override
+    public Result apply(long index, Command command) {
         return switch (command) {
             case Deposit(String account, long amount) -> deposit(account, amount);
             case Transfer(String from, String to, long amount) -> transfer(from, to, amount);
@@ -88,9 +87,8 @@ final class Ledger implements StreamingStateMachine<Ledger.Result> {
     }
 
     @Override
-    public ResultCodec<Result> resultCodec() {
-        return ResultCodec.of(
-                result -> Bytes.utf8(result.name()), bytes -> Result.valueOf(bytes.text()));
+    public RaftCodec<Result> resultCodec() {
+        return RaftCodec.ofText("ledger-result", Result::name, Result::valueOf);
     }
 
     /** Returns a copy, which another thread may use while later commands are applied. */

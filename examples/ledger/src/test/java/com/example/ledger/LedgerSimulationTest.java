@@ -1,6 +1,5 @@
 package com.example.ledger;
 
-import io.jangada.raft.Bytes;
 import io.jangada.sim.testkit.Simulation;
 
 import org.junit.jupiter.api.Test;
@@ -15,17 +14,17 @@ class LedgerSimulationTest {
     void keepsItsMoneyUnderFaults() {
         System.out.println(
                 Simulation.of(Ledger::new)
-                        .commands(LedgerSimulationTest::randomCommand)
+                        .commands(Command.CODEC, LedgerSimulationTest::randomCommand)
                         .invariant("no money is lost or created", Ledger::isBalanced)
                         .run());
     }
 
-    private static Bytes randomCommand(Random random) {
+    private static Command randomCommand(Random random) {
         String from = ACCOUNTS.get(random.nextInt(ACCOUNTS.size()));
         String to = ACCOUNTS.get(random.nextInt(ACCOUNTS.size()));
-        int amount = random.nextInt(4); // 0 makes the command malformed.
+        int amount = 1 + random.nextInt(3);
         return random.nextInt(10) == 0
-                ? new Command.Deposit(to, amount).encode()
-                : new Command.Transfer(from, to, amount).encode();
+                ? new Command.Deposit(to, amount)
+                : new Command.Transfer(from, to, amount);
     }
 }

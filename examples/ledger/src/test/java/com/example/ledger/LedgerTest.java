@@ -1,6 +1,7 @@
 package com.example.ledger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.example.ledger.Ledger.Result;
 
@@ -18,7 +19,7 @@ class LedgerTest {
     private long index;
 
     private Result apply(String command) {
-        return ledger.apply(++index, Bytes.utf8(command));
+        return ledger.apply(++index, Command.parse(command));
     }
 
     @Test
@@ -50,8 +51,8 @@ class LedgerTest {
                 "deposit anna 9999999999999999999",
                 "transfer anna ben -1"
             })
-    void answersMalformedCommandWithoutThrowing(String command) {
-        assertEquals(Result.MALFORMED, apply(command));
-        assertEquals(Map.of(), ledger.balances());
+    void codecRefusesMalformedCommand(String command) {
+        assertThrows(
+                IllegalArgumentException.class, () -> Command.CODEC.decode(Bytes.utf8(command)));
     }
 }
