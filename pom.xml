@@ -33,6 +33,7 @@
     <module>transport</module>
     <module>embedded</module>
     <module>micrometer</module>
+    <module>spring</module>
     <module>client</module>
     <module>sim</module>
   </modules>
@@ -116,6 +117,7 @@
       <dependency><groupId>io.jangada</groupId><artifactId>transport</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>micrometer</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.jangada</groupId><artifactId>spring</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>examples</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
@@ -453,7 +455,7 @@
             <version>2.9.3</version>
             <configuration>
               <projectType>application</projectType>
-              <excludeArtifactId>micrometer,examples,bench,mutants,rules</excludeArtifactId>
+              <excludeArtifactId>micrometer,spring,examples,bench,mutants,rules</excludeArtifactId>
               <includeProvidedScope>false</includeProvidedScope>
               <includeLicenseText>true</includeLicenseText>
               <outputFormat>json</outputFormat>

@@ -34,6 +34,7 @@
       <dependency><groupId>io.jangada</groupId><artifactId>raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>rocksdb</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.jangada</groupId><artifactId>spring</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>tls</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>transport</artifactId><version>${project.version}</version></dependency>
     </dependencies>

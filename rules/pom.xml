@@ -30,6 +30,10 @@
     <dependency><groupId>io.jangada</groupId><artifactId>playground</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>rocksdb</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency>
+      <groupId>io.jangada</groupId><artifactId>spring</artifactId><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>${japicmp.version}</version><scope>test</scope></dependency>
     <!-- Provides Maven's ordering of version numbers. -->

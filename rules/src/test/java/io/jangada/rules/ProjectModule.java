@@ -27,6 +27,7 @@ enum ProjectModule {
     TRANSPORT,
     EMBEDDED,
     MICROMETER,
+    SPRING,
     EXAMPLES,
     CLIENT,
     WEB,
@@ -50,6 +51,7 @@ enum ProjectModule {
             case TRANSPORT -> Set.of(NODE);
             case EMBEDDED -> Set.of(TRANSPORT, TLS);
             case MICROMETER -> Set.of(EMBEDDED);
+            case SPRING -> Set.of(MICROMETER);
             case EXAMPLES -> Set.of(EMBEDDED, CLIENT);
             case CLIENT -> Set.of(API, TLS);
             case SERVER -> Set.of(DATABASE, ROCKSDB, EMBEDDED, API, WEB);

@@ -1,0 +1,41 @@
+package io.jangada.spring;
+
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.RaftStatus;
+import io.jangada.node.Readiness;
+
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+
+/** Reports the member's readiness. It sends no message, and never blocks. */
+final class RaftHealthIndicator implements HealthIndicator {
+    private final RaftNode<?> node;
+
+    RaftHealthIndicator(RaftNode<?> node) {
+        this.node = node;
+    }
+
+    @Override
+    public Health health() {
+        RaftStatus status = node.status();
+        Health.Builder health =
+                healthOf(status.readiness())
+                        .withDetail("cluster", node.cluster())
+                        .withDetail("member", status.id())
+                        .withDetail("term", status.term())
+                        .withDetail("appliedIndex", status.appliedIndex());
+        status.leader().ifPresent(leader -> health.withDetail("leader", leader));
+        return health.build();
+    }
+
+    private static Health.Builder healthOf(Readiness readiness) {
+        if (readiness.isReady()) {
+            return Health.up();
+        }
+        boolean needsOperator =
+                readiness.cause().equals(Readiness.Cause.STOPPED)
+                        || readiness.cause().equals(Readiness.Cause.REFUSED);
+        return (needsOperator ? Health.down() : Health.outOfService())
+                .withDetail("reason", readiness.reason());
+    }
+}
