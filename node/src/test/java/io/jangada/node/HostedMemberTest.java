@@ -158,4 +158,15 @@ final class HostedMemberTest {
             assertThat(member.disk(lane).patience(Long.MAX_VALUE)).isGreaterThan(500 * SECOND);
         }
     }
+
+    @Test
+    void keepsAnEntryCachedWhileItsCommitIsLate() {
+        VirtualMember leader = cluster.leader();
+        cluster.all().forEach(each -> each.writing = each.isLeader());
+        var proposed = leader.add(1);
+        cluster.run(40 * VirtualCluster.MILLISECOND);
+
+        assertThat(proposed).isNotDone();
+        assertThat(leader.member.queueDepths().recentBytes()).isPositive();
+    }
 }

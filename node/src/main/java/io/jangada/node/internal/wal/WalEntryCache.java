@@ -25,10 +25,13 @@ public final class WalEntryCache {
 
     private static final int SLOTS_MIN = 16;
 
+    /** The driver releases at each tick: longer than a commit takes, and before it goes quiet. */
+    private static final int IDLE_RELEASES = 10;
+
     private final long bytesMax;
     private MemoryShare account = MemoryShare.UNLIMITED;
     private long chargedBytes;
-    private boolean appendedSinceRelease;
+    private long releasesSinceAppend;
 
     /** Keeps the overhead within {@link #bytesMax} too. */
     private final long entriesMax;
@@ -81,7 +84,7 @@ public final class WalEntryCache {
             writes[slot(last)] = write;
             bytes.setOpaque(bytes() + payload.size());
         }
-        appendedSinceRelease = true;
+        releasesSinceAppend = 0;
         evict(persistedWrite);
         updateAccount();
     }
@@ -121,11 +124,10 @@ public final class WalEntryCache {
 
     /**
      * Drops the durable entries up to {@code index}, apart from the tail of the log. With a shared
-     * account it keeps no tail, and nothing durable if the log has not grown since the last call.
+     * account it keeps no tail, and nothing durable once the log is idle.
      */
     public void release(long index, long persistedWrite) {
-        boolean idle = account.isShared() && !appendedSinceRelease;
-        appendedSinceRelease = false;
+        boolean idle = account.isShared() && ++releasesSinceAppend >= IDLE_RELEASES;
         long upTo = idle ? last : Math.min(index, last);
         while (first <= upTo
                 && (account.isShared() || bytes() > TAIL_BYTES)
