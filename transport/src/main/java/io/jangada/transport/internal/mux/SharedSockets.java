@@ -88,7 +88,7 @@ public final class SharedSockets implements AutoCloseable {
                         HANDSHAKE_THREADS,
                         new DefaultThreadFactory(PeerSockets.THREAD_NAME + "-handshake", true));
         handshakeThreads.forEach(handshakeLoops::add);
-        // At a fixed rate, the ticks would catch up after a pause before any socket is read.
+        // At a fixed rate, the ticks after a pause would come faster than any heartbeat.
         var unused =
                 context.loop.scheduleWithFixedDelay(
                         this::tick, context.tickNanos(), context.tickNanos(), TimeUnit.NANOSECONDS);
