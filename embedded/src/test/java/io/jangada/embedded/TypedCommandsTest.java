@@ -9,12 +9,14 @@ import io.jangada.node.session.RequestId;
 import io.jangada.node.session.RequestTracker;
 import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -65,6 +67,24 @@ class TypedCommandsTest {
 
             assertThat(cluster.awaitLeader().read(cluster.machine(1)::sum).join()).isEqualTo(5);
             assertThat(cluster.machine(1).commands()).isZero();
+        }
+    }
+
+    @Test
+    void hostedGroupIsTypedToo() throws IOException {
+        String address = "127.0.0.1:" + FreePorts.free();
+        try (RaftHost<Long> host =
+                RaftHost.<Long>builder(
+                                _ -> RaftNode.builder(new Sum(LONG)).requestTimeout(Await.TIMEOUT))
+                        .cluster("typed")
+                        .directory(directory)
+                        .address(address)
+                        .start()) {
+            host.createGroup(7, List.of(address)).join();
+            host.group(7).awaitReady().join();
+
+            assertInvalid(host.group(7).propose(GARBAGE), "cannot decode");
+            assertThat(host.group(7).propose(LONG, 5L).join().orElseThrow()).isEqualTo(5);
         }
     }
 
