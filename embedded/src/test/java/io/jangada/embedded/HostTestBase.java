@@ -26,7 +26,6 @@ abstract class HostTestBase {
     final List<String> abc = List.of(a, b, c);
     final Map<String, RaftHost<Long>> hosts = new TreeMap<>();
     volatile ReplicaFactory<Long> factory = replica -> RaftNode.builder(new Counter());
-    Duration electionTimeout = Duration.ofSeconds(1);
 
     @TempDir Path root;
 
@@ -39,12 +38,11 @@ abstract class HostTestBase {
     }
 
     RaftHostBuilder<Long> builder(String address) {
-        return RaftHost.<Long>builder(replica ->
-                        factory.create(replica).requestTimeout(electionTimeout.plusSeconds(30)))
+        return RaftHost.<Long>builder(
+                        replica -> factory.create(replica).requestTimeout(Duration.ofSeconds(30)))
                 .cluster("ledger")
                 .directory(directory(address))
                 .address(address)
-                .electionTimeout(electionTimeout)
                 .memoryBudget(64 << 20);
     }
 
