@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The memory and the disk bandwidth that the members of a host share. Thread-safe.
+ * The memory, the disk bandwidth and the time for timers that the members of a host share.
+ * Thread-safe.
  *
  * <p>Each stage of a command has a pool of its own. In one pool, proposals could take the memory
  * that they need to complete, and stuck state machines that of the log.
@@ -12,6 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class HostBudget {
     /** What a running member costs: its heap while it is idle, and its minimum of each pool. */
     public static final long MEMBER_BYTES = 96 << 10;
+
+    public final TimerLoad timers = new TimerLoad();
 
     final AtomicLong proposals = new AtomicLong();
     final AtomicLong unwritten = new AtomicLong();

@@ -26,6 +26,7 @@ public final class MemberBudget {
 
     private final @Nullable HostBudget host;
     private boolean open;
+    private boolean awake;
 
     public MemberBudget(@Nullable HostBudget host) {
         this.host = host;
@@ -56,9 +57,23 @@ public final class MemberBudget {
         }
     }
 
+    /** Counts the member in its host's {@link TimerLoad} while it is open and awake. */
+    public synchronized void setAwake(boolean now) {
+        if (host != null && open && awake != now) {
+            awake = now;
+            host.timers.addAwake(now ? 1 : -1);
+        }
+    }
+
+    /** See {@link TimerLoad#slowdown}. */
+    public int timerSlowdown(boolean hasLeader, long electionTimeoutNanos) {
+        return host == null ? 1 : host.timers.slowdown(hasLeader, electionTimeoutNanos);
+    }
+
     /** Returns everything to the host. A second call does nothing. */
     public synchronized void close() {
         if (host != null && open) {
+            setAwake(false);
             open = false;
             host.resize(HostBudget.MEMBER_BYTES);
             proposals.close();

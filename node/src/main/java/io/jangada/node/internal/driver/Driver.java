@@ -230,7 +230,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                         next,
                         protocol.isQuiet()
                                 ? nanosUntilQuietTick(now)
-                                : pacer.sleepNanosMax(protocol, now));
+                                : pacer.sleepNanosMax(protocol, now) * protocol.slowdown());
         return stopped ? defaultNanos : Math.clamp(next, 0, defaultNanos);
     }
 
@@ -307,6 +307,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         turnNanos = member.clock().now();
         admission = boots.admission();
         diskFull = member.isDiskFull();
+        quiescence.followHostLoad();
         boolean ticked =
                 turnNanos - lastTickNanos >= member.config().tick()
                         || protocol.nanosUntilElection(facts(), turnNanos) <= 0;

@@ -56,6 +56,22 @@ final class QuiescenceCoordinator {
             runner.step(new ProtocolInput.IdlenessReviewed(busy.getAsBoolean(), findUnreachable()));
         }
         asleep.set(runner.protocol().isQuiet());
+        member.budget().setAwake(!runner.protocol().isQuiet());
+    }
+
+    /**
+     * Called first in each turn, just after the clock is read, so the core's clock never goes back.
+     */
+    void followHostLoad() {
+        int factor =
+                enabled
+                        ? member.budget()
+                                .timerSlowdown(
+                                        runner.leader().id() != null, member.electionTimeoutNanos())
+                        : 1;
+        if (factor != runner.protocol().slowdown()) {
+            runner.step(new ProtocolInput.SlowdownChanged(factor));
+        }
     }
 
     private List<ServerId> findUnreachable() {

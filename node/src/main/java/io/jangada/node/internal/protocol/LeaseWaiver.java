@@ -5,7 +5,7 @@ package io.jangada.node.internal.protocol;
  * may replace it early; see {@link LeaderFailureDetector}.
  *
  * <p>The member waives its lease until it is first asked for a lease read, and again whenever it
- * goes quiet.
+ * goes quiet or its timers change their pace.
  */
 final class LeaseWaiver {
     private enum State {
@@ -49,7 +49,7 @@ final class LeaseWaiver {
         }
     }
 
-    /** The core's clock is about to stop, so its lease would not end in time. */
+    /** The core's clock is about to stop or be slow, so its lease would not end in time. */
     void giveUpLease() {
         state = State.WAIVING;
         revokingTicket = 0;

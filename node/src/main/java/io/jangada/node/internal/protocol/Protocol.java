@@ -110,6 +110,7 @@ public final class Protocol {
             case ProtocolInput.IdlenessReviewed review ->
                     state.quiescence.review(
                             review, isRepairing() || awaitsApplier() || promotions.holdsChanges());
+            case ProtocolInput.SlowdownChanged(int factor) -> state.quiescence.setSlowdown(factor);
             case ProtocolInput.CommitRestored(long index) -> {
                 if (!facts.rebasing() && !state.isBlocked()) {
                     state.restoreCommitIndex(index);
@@ -231,7 +232,9 @@ public final class Protocol {
     }
 
     private void onLeaseRead(ProtocolInput.LeaseRead read) {
-        state.waiver.onLeaseRead(read.ticket());
+        if (slowdown() == 1) {
+            state.waiver.onLeaseRead(read.ticket());
+        }
         boolean lease =
                 state.isLeader()
                         && leaseGuard.checkLeaseSafe(
@@ -338,7 +341,16 @@ public final class Protocol {
         long early = state.failover.nanosUntilDue() - Math.max(0, state.timers.nanosUntil(now));
         return holdsElectionTimer(facts)
                 ? Long.MAX_VALUE
-                : Math.min(raft.untilElection(coreTime(now)), early);
+                : Math.min(toRealNanos(raft.untilElection(coreTime(now))), early);
+    }
+
+    private long toRealNanos(long coreNanos) {
+        return Math.min(coreNanos, Long.MAX_VALUE / slowdown()) * slowdown();
+    }
+
+    /** How many times slower than the real clock the core's runs while this member is awake. */
+    public int slowdown() {
+        return state.quiescence.slowdown();
     }
 
     /** Whether a {@link ProtocolInput.ApplierPolled} has anything to do. */
@@ -364,7 +376,10 @@ public final class Protocol {
         return state.handOvers.nanosUntilDue();
     }
 
-    /** Converts {@code now} to the core's clock, which leaves out the time spent quiet. */
+    /**
+     * Converts {@code now} to the core's clock, which may be slowed, and leaves out the time spent
+     * quiet.
+     */
     public long coreTime(long now) {
         return state.quiescence.coreTime(now);
     }

@@ -169,4 +169,7 @@ public sealed interface ProtocolInput {
                 ? payloads
                 : entries.configurations().values().stream().map(Payload::of).toList();
     }
+
+    /** From now on, the core's clock runs {@code factor} times slower than the real one. */
+    record SlowdownChanged(int factor) implements ProtocolInput {}
 }

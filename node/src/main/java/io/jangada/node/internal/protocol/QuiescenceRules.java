@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Decides when a member goes quiet and when it wakes (rules QU1 to QU4). The core's clock stands
- * still while the member is quiet. No message is acknowledged: a member that misses the request to
- * go quiet wakes the others again; see {@link WakeCalls}.
+ * Decides when a member goes quiet and when it wakes (rules QU1 to QU5). The core's clock stands
+ * still while the member is quiet, and is slowed on a busy host. No message is acknowledged: a
+ * member that misses the request to go quiet wakes the others again; see {@link WakeCalls}.
  */
 final class QuiescenceRules {
     private enum Phase {
@@ -38,8 +38,10 @@ final class QuiescenceRules {
 
     private Phase phase = Phase.AWAKE;
 
-    /** The total time that this member has been quiet. */
-    private long quietNanos;
+    /** How far the core's clock was behind the real one at the last step. */
+    private long skippedNanos;
+
+    private int slowdown = 1;
 
     QuiescenceRules(ProtocolState state) {
         this.state = state;
@@ -54,13 +56,40 @@ final class QuiescenceRules {
 
     /** Called at the start of each step, before the timers advance to {@code now}. */
     void advance(long now) {
-        if (isQuiet()) {
-            quietNanos += state.timers.nanosUntil(now);
-        }
+        skippedNanos += isQuiet() ? state.timers.nanosUntil(now) : slowedNanos(now);
     }
 
     long coreTime(long now) {
-        return now - quietNanos;
+        return now - skippedNanos - (isQuiet() ? 0 : slowedNanos(now));
+    }
+
+    private long slowedNanos(long now) {
+        long elapsed = state.timers.nanosUntil(now);
+        return elapsed - elapsed / slowdown;
+    }
+
+    int slowdown() {
+        return slowdown;
+    }
+
+    /** A lease would outlast the followers' promises on a slow clock. */
+    void setSlowdown(int factor) {
+        int previous = slowdown;
+        slowdown = factor;
+        state.waiver.giveUpLease();
+        calls.onSlowdownChanged(previous);
+    }
+
+    /** The timers of a slowed member would take too long to have these effects. */
+    private void onWakeCall(ServerId from, long term) {
+        if (state.isLeader()) {
+            // The follower's host may be less busy, and expect heartbeats sooner.
+            if (!isQuiet() && !awaited.contains(from)) {
+                state.step(new Input.HeartbeatDue());
+            }
+        } else if (from.equals(raft.status().leader()) && term >= raft.status().currentTerm()) {
+            state.failover.onConnectionClosed(from, raft.members()); // A leader sends no calls.
+        }
     }
 
     /** Called before the other rules see an input. */
@@ -101,6 +130,9 @@ final class QuiescenceRules {
         if (message instanceof PeerMessage.Quiesce request) {
             onQuiesce(from, request);
             return;
+        }
+        if (message instanceof PeerMessage.Wake && slowdown > 1) {
+            onWakeCall(from, message.term());
         }
         boolean response =
                 message instanceof PeerMessage.Core core
@@ -246,7 +278,8 @@ final class QuiescenceRules {
 
     void transcribe(StateCodec codec) {
         phase = codec.choice(phase, Phase.values());
-        quietNanos = codec.number(quietNanos);
+        skippedNanos = codec.number(skippedNanos);
+        slowdown = (int) codec.number(slowdown);
         unreachable = codec.servers(unreachable);
         awaited.addAll(codec.servers(awaited));
         calls.transcribe(codec);

@@ -35,8 +35,17 @@ final class WakeCalls {
         if (message instanceof PeerMessage.Heartbeat
                 && message.term() >= state.raft.status().currentTerm()) {
             callers.clear();
-            state.timers.start(RuleTimer.WAKE_CALL, state.timeoutNanos / 2);
+            postpone(state.timeoutNanos / 2);
         }
+    }
+
+    private void postpone(long coreNanos) {
+        state.timers.start(RuleTimer.WAKE_CALL, coreNanos * state.quiescence.slowdown());
+    }
+
+    /** The next call keeps its place before the election timeout, which is on the core's clock. */
+    void onSlowdownChanged(int previous) {
+        postpone(state.timers.remainingNanos(RuleTimer.WAKE_CALL) / previous);
     }
 
     /** The leader has gone quiet, so the next call need not wait. */
@@ -53,11 +62,11 @@ final class WakeCalls {
         ServerId leader = status.leader();
         PeerMessage wake = new PeerMessage.Wake(state.raft.durableTerm());
         if (leader != null) {
-            state.timers.start(RuleTimer.WAKE_CALL, state.settings.core().heartbeat());
+            postpone(state.settings.core().heartbeat());
             state.send(leader, wake);
             return;
         }
-        state.timers.start(RuleTimer.WAKE_CALL, state.timeoutNanos / 2);
+        postpone(state.timeoutNanos / 2);
         TreeSet<ServerId> peers = new TreeSet<>(callers);
         peers.addAll(state.raft.members().all());
         peers.remove(status.self());

@@ -1,6 +1,7 @@
 package io.jangada.node.internal.thread;
 
 import io.jangada.node.Clock;
+import io.jangada.node.internal.budget.TimerLoad;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ final class EventLoopQueue extends RunQueue {
     private final ScheduledExecutorService loop;
     private final List<WorkerPool> downstream;
     private final Clock clock;
+    private final TimerLoad load;
     private final Runnable pass = this::pass;
     private volatile @Nullable Thread passing;
 
@@ -28,7 +30,12 @@ final class EventLoopQueue extends RunQueue {
     private boolean scheduled;
     private int passesSincePoll;
 
-    EventLoopQueue(ScheduledExecutorService loop, List<WorkerPool> downstream, Clock clock) {
+    EventLoopQueue(
+            ScheduledExecutorService loop,
+            List<WorkerPool> downstream,
+            Clock clock,
+            TimerLoad load) {
+        this.load = load;
         this.loop = loop;
         this.downstream = downstream;
         this.clock = clock;
@@ -38,6 +45,7 @@ final class EventLoopQueue extends RunQueue {
     void submit(ScheduledPart part) {
         boolean pollFirst;
         synchronized (this) {
+            part.queuedNanos = clock.now();
             add(part);
             if (scheduled) {
                 return;
@@ -88,6 +96,8 @@ final class EventLoopQueue extends RunQueue {
         int left;
         synchronized (this) {
             left = size();
+            ScheduledPart oldest = peek();
+            load.observeWait(oldest == null ? 0 : startNanos - oldest.queuedNanos, startNanos);
         }
         do {
             ScheduledPart part;

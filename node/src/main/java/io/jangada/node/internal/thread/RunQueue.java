@@ -35,6 +35,10 @@ abstract class RunQueue {
         return first;
     }
 
+    final @Nullable ScheduledPart peek() {
+        return head;
+    }
+
     final int size() {
         return size;
     }

@@ -20,6 +20,9 @@ final class ScheduledPart {
     /** The next part in the {@link RunQueue}, which guards this field. */
     @Nullable ScheduledPart next;
 
+    /** When an {@link EventLoopQueue} queued the part. That queue guards this field too. */
+    long queuedNanos;
+
     private final Spec spec;
     private final RunQueue queue;
     private final BiConsumer<String, Throwable> onFailure;

@@ -1,6 +1,7 @@
 package io.jangada.node.internal.thread;
 
 import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.budget.TimerLoad;
 
 import org.jspecify.annotations.Nullable;
 
@@ -111,7 +112,8 @@ public final class SharedScheduler implements PartScheduler, AutoCloseable {
     }
 
     private EventLoopQueue newQueue(ScheduledExecutorService loop) {
-        return new EventLoopQueue(loop, List.of(wal, apply), this);
+        return new EventLoopQueue(
+                loop, List.of(wal, apply), this, budget == null ? new TimerLoad() : budget.timers);
     }
 
     private RunQueue poolOf(String partName) {

@@ -11,6 +11,8 @@ import io.jangada.node.Reason;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.budget.TimerLoad;
 import io.jangada.node.internal.driver.Driver;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
@@ -29,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.function.Predicate;
 
@@ -340,5 +343,67 @@ class QuiescenceTest {
 
         long lastIndex = cluster.leader().member.status().lastLogIndex();
         assertThat(cluster.all()).allMatch(each -> each.member.status().lastApplied() == lastIndex);
+    }
+
+    private VirtualMember startQuietOnHosts() {
+        cluster.all()
+                .forEach(each ->
+                        cluster.budgets.put(each.id, new HostBudget(64 << 20, 64 << 20, 1 << 20)));
+        return startQuiet();
+    }
+
+    private void slowDown(VirtualMember member) {
+        Objects.requireNonNull(cluster.budgets.get(member.id))
+                .timers
+                .addAwake(50 * TimerLoad.MEMBERS_AT_FULL_PACE);
+    }
+
+    private void write(VirtualMember member, int timeouts) {
+        for (int i = 0; i < 2 * timeouts; i++) {
+            assertThat(cluster.await(member.add(1))).isInstanceOf(Outcome.Applied.class);
+            cluster.run(TIMEOUT / 2);
+        }
+    }
+
+    @Test
+    void busyHostsToleratePausesWithoutAnElection() {
+        VirtualMember leader = startQuietOnHosts();
+        cluster.all().forEach(this::slowDown);
+        write(leader, 1);
+        lost = _ -> true;
+        var _ = leader.add(1);
+        cluster.run(10 * TIMEOUT);
+        assertThat(leader.isLeader()).isTrue();
+        assertThat(sent.stream().filter(PeerMessage.Wake.class::isInstance))
+                .as("one call of each follower")
+                .hasSizeLessThanOrEqualTo(2);
+        assertNoCampaign();
+    }
+
+    @Test
+    void slowedLeaderKeepsFollowersThatRunAtFullPace() {
+        VirtualMember leader = startQuietOnHosts();
+        slowDown(leader);
+        lost = PeerMessage.Progress.class::isInstance; // The group stays awake.
+        write(leader, 1);
+        cluster.run(20 * TIMEOUT);
+        assertNoCampaign();
+    }
+
+    @Test
+    void slowedLeaderIsReplacedEarlyAndServesNoLeaseRead() {
+        VirtualMember leader = startQuietOnHosts();
+        cluster.await(leader.member.read(ReadMode.LEASE));
+        cluster.all().forEach(this::slowDown);
+        lost = PeerMessage.Progress.class::isInstance;
+        cluster.await(leader.add(1));
+        cluster.await(leader.member.read(ReadMode.LEASE));
+        VirtualMember follower = cluster.follower();
+        disconnect(leader);
+        var write = follower.add(1);
+        cluster.run(2 * TIMEOUT);
+        assertThat(write).isCompletedWithValueMatching(Outcome.Applied.class::isInstance);
+        assertThat(cluster.await(leader.member.read(ReadMode.LEASE)))
+                .isInstanceOf(ReadOutcome.Refused.class);
     }
 }

@@ -3,6 +3,7 @@ package io.jangada.node.internal.thread;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Part;
+import io.jangada.node.internal.budget.TimerLoad;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
@@ -93,7 +94,7 @@ final class WorkerPoolTest {
 
     @Test
     void allTurnsOfAPassPrecedeTheFlushesAndTheWorkers() {
-        EventLoopQueue drivers = new EventLoopQueue(loop, List.of(pool), now::get);
+        EventLoopQueue drivers = new EventLoopQueue(loop, List.of(pool), now::get, new TimerLoad());
         loop.execute(gate::join);
         for (int i = 0; i < 2; i++) {
             start(

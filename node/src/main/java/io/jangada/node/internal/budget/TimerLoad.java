@@ -1,0 +1,51 @@
+package io.jangada.node.internal.budget;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Bounds the ticks and heartbeats of a host, by slowing the timers of its members as more of them
+ * are awake, and as they wait longer for their turns. At full pace, a few hundred would delay each
+ * other's heartbeats into elections, which keep all of them awake. Thread-safe.
+ */
+public final class TimerLoad {
+    /** The timers of a host cost about as much as those of this many members at full pace. */
+    public static final int MEMBERS_AT_FULL_PACE = 20;
+
+    private static final int SLOWDOWN_MAX = 128;
+
+    /** A member without a leader sends no heartbeats, and its clients wait for its election. */
+    private static final int LEADERLESS_SPEEDUP = 8;
+
+    /** An election takes about ten turns in a row, and should fit into half of its timeout. */
+    private static final int WAITS_PER_TIMEOUT = 20;
+
+    private static final double WAIT_HALF_LIFE_NANOS = 1e9;
+
+    private final AtomicInteger awake = new AtomicInteger();
+
+    // The longest recent wait, which decays. Only the Raft thread writes both.
+    private volatile long waitNanos;
+    private long observedAtNanos;
+
+    /** Notes how long a driver has waited for the turn that it gets now. */
+    public void observeWait(long nanos, long nowNanos) {
+        double decayed =
+                waitNanos * Math.pow(0.5, (nowNanos - observedAtNanos) / WAIT_HALF_LIFE_NANOS);
+        observedAtNanos = nowNanos;
+        waitNanos = Math.max(nanos, (long) decayed);
+    }
+
+    /**
+     * Counts members that have woken, or with a negative number, that have gone quiet or stopped.
+     */
+    public void addAwake(int members) {
+        awake.addAndGet(members);
+    }
+
+    /** Returns by which factor a member slows its timers; 1 for full pace. */
+    public int slowdown(boolean hasLeader, long electionTimeoutNanos) {
+        int byCount = awake.get() / MEMBERS_AT_FULL_PACE / (hasLeader ? 1 : LEADERLESS_SPEEDUP);
+        long byWait = waitNanos * WAITS_PER_TIMEOUT / electionTimeoutNanos;
+        return Math.clamp(Math.max(byCount, byWait), 1, SLOWDOWN_MAX);
+    }
+}
