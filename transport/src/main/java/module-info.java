@@ -17,6 +17,10 @@ module io.jangada.transport {
     exports io.jangada.transport;
     exports io.jangada.transport.internal.mux to
             io.jangada.embedded;
+    exports io.jangada.transport.internal.codec to
+            io.jangada.embedded;
+    exports io.jangada.transport.internal.rpc to
+            io.jangada.embedded;
     exports io.jangada.transport.internal.socket to
             io.jangada.embedded;
     exports io.jangada.transport.wire;

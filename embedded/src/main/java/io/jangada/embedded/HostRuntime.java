@@ -47,6 +47,7 @@ final class HostRuntime<R> {
     final HostedReplicas<R> replicas;
     final ReplicaTools<R> tools;
     final HostCalls calls;
+    final RemoteAccess remote;
 
     private final HostSettings settings;
     private final SharedSockets sockets;
@@ -94,6 +95,14 @@ final class HostRuntime<R> {
         GroupLimits limits = settings.limits();
         HostDirectory directory = HostDirectory.lock(settings.directory());
         resources.push(directory);
+        remote =
+                new RemoteAccess(
+                        settings.cluster(),
+                        settings.urls(),
+                        settings.tls(),
+                        settings.clientPort(),
+                        settings.administrators());
+        resources.push(remote::close);
         SharedScheduler scheduler = new SharedScheduler(name, limits.budget());
         resources.push(scheduler::close);
         sockets =
@@ -109,7 +118,7 @@ final class HostRuntime<R> {
         // A port that is taken must fail the start before the directory records the address.
         sockets.start(
                 (request, caller) -> serving.thenCompose(ready -> ready.serve(request, caller)),
-                List.of());
+                remote.newPeerPortServices());
         directory.claim(settings.cluster(), settings.url());
         HostStorage storage = openStorage(directory, limits, scheduler, resources);
 
@@ -202,6 +211,7 @@ final class HostRuntime<R> {
 
     void close() {
         if (!closing.getAndSet(true)) {
+            remote.close();
             handOverAll();
             closeReplicas();
         }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -31,7 +32,9 @@ record HostSettings(
         @Nullable PeerTls tls,
         Duration electionTimeout,
         GroupLimits limits,
-        @Nullable Executor executor) {
+        @Nullable Executor executor,
+        @Nullable ClientPort clientPort,
+        Set<String> administrators) {
     String address() {
         return PeerUrls.toAddress(url);
     }

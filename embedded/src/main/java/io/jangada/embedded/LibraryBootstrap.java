@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.LibraryRecords;
+import io.jangada.embedded.internal.TlsSource;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.embedded.internal.host.HostApplication;

@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import io.jangada.embedded.EventQueue.Event;
 import io.jangada.embedded.EventQueue.Kind;
+import io.jangada.embedded.internal.LibraryAdvice;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.node.NodeListener;
 import io.jangada.node.Stop;
@@ -39,9 +40,10 @@ final class MemberEvents implements NodeListener, Stop {
     // Guarded by this.
     private final List<EventQueue> queues = new ArrayList<>();
     private final Map<Kind, Event> latest = new EnumMap<>(Kind.class);
-    private @Nullable Membership membership;
+    private @Nullable Membership published;
 
     private volatile Members committed = Members.NONE;
+    private volatile Membership membership = new Membership(Members.NONE);
     private volatile @Nullable String stopReason;
 
     MemberEvents(ServerId self, Executor executor, UnaryOperator<System.Logger> naming) {
@@ -97,10 +99,11 @@ final class MemberEvents implements NodeListener, Stop {
 
     @Override
     public synchronized void membershipChanged(Members members) {
-        committed = members;
         Membership next = new Membership(members);
-        if (!next.equals(membership) && !next.voters().isEmpty()) {
-            membership = next;
+        membership = next;
+        committed = members;
+        if (!next.equals(published) && !next.voters().isEmpty()) {
+            published = next;
             publish(new Event(Kind.MEMBERSHIP, listener -> listener.onMembershipChanged(next)));
         }
     }
@@ -112,28 +115,12 @@ final class MemberEvents implements NodeListener, Stop {
 
     @Override
     public void fatal(String reason, @Nullable Throwable cause) {
-        String line = "member " + self.value() + " has failed: " + withLibraryAdvice(reason);
+        String line = "member " + self.value() + " has failed: " + LibraryAdvice.reword(reason);
         synchronized (this) {
             markStopped(line);
             publish(new Event(Kind.FAILED, listener -> listener.onFailed(line, cause)));
         }
         log.log(Level.ERROR, line, cause);
-    }
-
-    /** The node's advice is written for operators of the server. */
-    static String withLibraryAdvice(String reason) {
-        return reason.replaceAll(
-                        "run \"jangada member readmit \\p{XDigit}+\" against the healthy members",
-                        "call readmitMember on a healthy member")
-                .replaceAll(
-                        "\\(member remove \\p{XDigit}+\\) and add it again with an empty one",
-                        "(removeMember) and add it with a new id and an empty directory")
-                .replace(
-                        "--initial-cluster-state existing and all members in --initial-cluster",
-                        "join")
-                .replace(
-                        "start the one with the newest data with --force-new-cluster",
-                        "call OfflineTools.forceNewCluster on the one with the newest data");
     }
 
     @Override
@@ -170,5 +157,10 @@ final class MemberEvents implements NodeListener, Stop {
     /** The latest configuration that this member knows to be committed. */
     Members committed() {
         return committed;
+    }
+
+    /** The same configuration, with its addresses parsed. */
+    Membership membership() {
+        return membership;
     }
 }

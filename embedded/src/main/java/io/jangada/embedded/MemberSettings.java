@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 
 /**
@@ -33,7 +34,9 @@ record MemberSettings(
         VersionSupport versions,
         @Nullable PeerTls tls,
         @Nullable Executor executor,
-        List<RaftListener> listeners) {
+        List<RaftListener> listeners,
+        @Nullable ClientPort clientPort,
+        Map<String, ClientRequests.QueryHandler<?, ?>> queries) {
     Duration requestTimeout() {
         return Duration.ofNanos(config.requestTimeout());
     }

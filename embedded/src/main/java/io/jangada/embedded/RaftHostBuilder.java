@@ -1,5 +1,6 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.TlsSource;
 import io.jangada.embedded.internal.group.GroupLimits;
 import io.jangada.transport.PeerTls;
 
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
@@ -30,9 +32,11 @@ public final class RaftHostBuilder<R> {
     private @Nullable String listen;
     private @Nullable TlsSource tls;
     private boolean plaintext;
+    private @Nullable ClientPort clientPort;
+    private Set<String> administrators = Set.of();
     private @Nullable Executor executor;
     private Duration electionTimeout = RaftNodeBuilder.DEFAULT_ELECTION_TIMEOUT;
-    private GroupLimits limits = new GroupLimits(256L << 20);
+    private long budgetBytes = 256L << 20;
 
     RaftHostBuilder(ReplicaFactory<R> factory) {
         this.factory = Arguments.requireNonNull("the factory", factory);
@@ -97,6 +101,24 @@ public final class RaftHostBuilder<R> {
         return this;
     }
 
+    /**
+     * {@linkplain RaftNodeBuilder#serveClients Serves clients} for all groups on a second port,
+     * whose memory is a part of the {@link #memoryBudget}.
+     */
+    public RaftHostBuilder<R> serveClients(ClientPort port) {
+        this.clientPort = Arguments.requireNonNull("serveClients", port);
+        return this;
+    }
+
+    /**
+     * Sets the {@linkplain RaftNodeBuilder#administrators administrators} of this host and all its
+     * groups.
+     */
+    public RaftHostBuilder<R> administrators(String... commonNames) {
+        this.administrators = RemoteAccess.requireAdministrators(commonNames);
+        return this;
+    }
+
     /** Sets the {@linkplain RaftNodeBuilder#executor executor} of the host and all its groups. */
     public RaftHostBuilder<R> executor(Executor executor) {
         this.executor = Arguments.requireNonNull("executor", executor);
@@ -117,7 +139,9 @@ public final class RaftHostBuilder<R> {
      * default 256 MiB. It decides {@link RaftHost#groupsMax}.
      */
     public RaftHostBuilder<R> memoryBudget(long bytes) {
-        this.limits = new GroupLimits(bytes);
+        this.budgetBytes =
+                Arguments.requireRange(
+                        "memoryBudget", bytes, GroupLimits.BUDGET_BYTES_MIN, Long.MAX_VALUE);
         return this;
     }
 
@@ -132,7 +156,10 @@ public final class RaftHostBuilder<R> {
      */
     public RaftHost<R> start() throws IOException {
         HostSettings settings = settings();
-        return new RaftHost<>(settings, HostRuntime.start(settings, factory));
+        HostRuntime<R> runtime = HostRuntime.start(settings, factory);
+        RaftHost<R> host = new RaftHost<>(settings, runtime);
+        runtime.remote.serve(new GroupLookup.OfHost(host));
+        return host;
     }
 
     private HostSettings settings() throws IOException {
@@ -144,6 +171,12 @@ public final class RaftHostBuilder<R> {
         String listenUrl = listen == null ? url : urls.toUrl("the listen address", listen);
         PeerTls loaded = tls == null ? null : tls.load();
         TlsSource.requireCovers(loaded, PeerUrls.parse(url), "the setting address");
+        long groupBytes =
+                Arguments.requireRange(
+                        "memoryBudget less the client port's budget",
+                        budgetBytes - (clientPort == null ? 0 : clientPort.budgetBytes),
+                        GroupLimits.BUDGET_BYTES_MIN,
+                        Long.MAX_VALUE);
         return new HostSettings(
                 name,
                 path,
@@ -152,7 +185,9 @@ public final class RaftHostBuilder<R> {
                 urls,
                 loaded,
                 electionTimeout,
-                limits,
-                executor);
+                new GroupLimits(groupBytes),
+                executor,
+                clientPort,
+                administrators);
     }
 }

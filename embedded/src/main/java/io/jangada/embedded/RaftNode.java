@@ -1,6 +1,7 @@
 package io.jangada.embedded;
 
 import io.jangada.embedded.internal.CallbackExecutor;
+import io.jangada.embedded.internal.LibraryAdvice;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.membership.MembershipChange;
@@ -80,8 +81,12 @@ public final class RaftNode<R> implements AutoCloseable {
     private final MembershipRequests changer;
     private final TransferForwarder transfers;
     private final BackupSource backups;
+    private final ClientRequests<R> clientRequests;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    /** Null in a host, which has one for all groups. */
+    private volatile @Nullable RemoteAccess remote;
 
     RaftNode(MemberSettings settings, Host<?> host, StateMachine<R> machine) throws IOException {
         Config config = settings.config();
@@ -108,7 +113,9 @@ public final class RaftNode<R> implements AutoCloseable {
         this.electionTimeoutNanos = config.core().electionTimeoutMin();
         this.changer = new MembershipRequests(node, host, events, gate, electionTimeoutNanos);
         this.transfers = new TransferForwarder(node, transport, gate, requestTimeout);
-        transport.setRequestHandler(transfers);
+        transport.setRequestHandler(
+                ClientPortDirectory.answering(settings.clientPort(), transfers));
+        this.clientRequests = new ClientRequests<>(node, machine, settings.queries());
         this.backups = new BackupSource(node, gate, settings, clusterId);
         settings.listeners().forEach(events::addListener);
         node.addListener(events);
@@ -124,6 +131,20 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     public static <R> RaftNodeBuilder<R> builder(StateMachine<R> machine) {
         return new RaftNodeBuilder<>(machine);
+    }
+
+    /** Serves clients and administrators, until {@link #close} closes {@code access}. */
+    void serve(RemoteAccess access) {
+        remote = access;
+        access.serve(new GroupLookup.OfNode(this));
+    }
+
+    ClientRequests<R> clientRequests() {
+        return clientRequests;
+    }
+
+    GrpcTransport transport() {
+        return host.transport();
     }
 
     Duration requestTimeout() {
@@ -148,9 +169,9 @@ public final class RaftNode<R> implements AutoCloseable {
         if (reason == null && bootGuard.isRefused()) {
             String founding = bootGuard.founding().describe();
             return founding != null
-                    ? MemberEvents.withLibraryAdvice(founding)
+                    ? LibraryAdvice.reword(founding)
                     : ("the peers refuse the directory of member %d, which is an older or a second"
-                                    + " copy; call readmitMember on another member")
+                           + " copy; run \"jangada raft readmit %1$d\" against a healthy member")
                             .formatted(self.value());
         }
         return reason;
@@ -386,7 +407,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Returns the latest membership that this member knows to be committed. */
     public Membership membership() {
-        return new Membership(events.committed());
+        return events.membership();
     }
 
     /**
@@ -521,6 +542,10 @@ public final class RaftNode<R> implements AutoCloseable {
         }
         boolean running = events.stopReason() == null;
         events.markStopped("member " + self.value() + " was closed");
+        RemoteAccess access = remote;
+        if (access != null) {
+            access.close();
+        }
         CompletableFuture<Void> released =
                 node.whenClosed().whenComplete((none, failure) -> releaseDirectory());
         var unused = released.whenComplete((none, failure) -> closed.complete(null));

@@ -1,5 +1,6 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.TlsSource;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.node.ClusterVersion;
@@ -24,9 +25,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
@@ -48,6 +51,7 @@ public final class RaftNodeBuilder<R> {
     private static final int DEFAULT_CLUSTER_VERSION = 2;
 
     static final int MEMBERS_MAX = 64;
+    private static final int QUERIES_MAX = 256;
     static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
@@ -62,6 +66,9 @@ public final class RaftNodeBuilder<R> {
     private @Nullable String listen;
     private @Nullable TlsSource tls;
     private boolean plaintext;
+    private @Nullable ClientPort clientPort;
+    private Set<String> administrators = Set.of();
+    private final Map<String, ClientRequests.QueryHandler<?, ?>> queries = new TreeMap<>();
     private @Nullable Executor executor;
     private @Nullable Duration electionTimeout;
     private @Nullable Duration heartbeatInterval;
@@ -235,6 +242,43 @@ public final class RaftNodeBuilder<R> {
     }
 
     /**
+     * Serves {@link RaftClient}s on a second port; by default there is none. Their commands need a
+     * {@link io.jangada.node.TypedStateMachine} whose result codec is a {@link
+     * io.jangada.node.RaftCodec}.
+     */
+    public RaftNodeBuilder<R> serveClients(ClientPort port) {
+        this.clientPort = Arguments.requireNonNull("serveClients", port);
+        return this;
+    }
+
+    /**
+     * Sets the common names of up to 64 certificates of the members' authority that may run {@code
+     * jangada raft} against this member. A certificate that names this member's host always may.
+     */
+    public RaftNodeBuilder<R> administrators(String... commonNames) {
+        this.administrators = RemoteAccess.requireAdministrators(commonNames);
+        return this;
+    }
+
+    /**
+     * Registers the handler for one of at most 256 queries of {@link RaftClient}s. It runs under
+     * the rules of a {@linkplain RaftNode#read(java.util.function.Supplier) read's function}, and
+     * must not return null. If it throws, the client gets {@link FailureReason#INVALID} with the
+     * exception's text.
+     */
+    public <Q, A> RaftNodeBuilder<R> query(
+            RaftQuery<Q, A> query, Function<? super Q, ? extends A> handler) {
+        String name = Arguments.requireNonNull("query", query).name;
+        check(!queries.containsKey(name), "query " + name + " is given twice");
+        Arguments.requireRange("the number of queries", queries.size() + 1L, 1, QUERIES_MAX);
+        queries.put(
+                name,
+                new ClientRequests.QueryHandler<>(
+                        query, Arguments.requireNonNull("handler", handler)));
+        return this;
+    }
+
+    /**
      * Adds a listener. It may be called before {@link #start} returns, so a listener that needs the
      * member is better added with {@link RaftNode#addListener}.
      */
@@ -367,14 +411,37 @@ public final class RaftNodeBuilder<R> {
      *     java.io.InterruptedIOException}
      */
     public RaftNode<R> start() throws IOException {
-        return start(HostEnvironment.system(ShadedPeerSockets::new));
+        return startAlone(remote ->
+                HostEnvironment.system(() -> new ShadedPeerSockets(remote.newPeerPortServices())));
     }
 
     RaftNode<R> start(HostEnvironment environment) throws IOException {
+        return startAlone(remote -> environment);
+    }
+
+    private RaftNode<R> startAlone(Function<RemoteAccess, HostEnvironment> environment)
+            throws IOException {
         requireUnused();
         MemberSettings settings = settings();
-        return start(
-                settings, environment, openMachine -> new LibraryBootstrap(settings, openMachine));
+        RemoteAccess remote =
+                new RemoteAccess(
+                        settings.cluster(),
+                        settings.urls(),
+                        settings.tls(),
+                        clientPort,
+                        administrators);
+        try {
+            RaftNode<R> node =
+                    start(
+                            settings,
+                            environment.apply(remote),
+                            openMachine -> new LibraryBootstrap(settings, openMachine));
+            node.serve(remote);
+            return node;
+        } catch (Throwable failure) {
+            remote.close();
+            throw failure;
+        }
     }
 
     RaftNode<R> start(
@@ -468,6 +535,8 @@ public final class RaftNodeBuilder<R> {
         refuseInHost("listen", listen != null);
         refuseInHost("tls", tls != null);
         refuseInHost("plaintext", plaintext);
+        refuseInHost("serveClients", clientPort != null);
+        refuseInHost("administrators", !administrators.isEmpty());
         refuseInHost("executor", executor != null);
         refuseInHost("electionTimeout", electionTimeout != null);
         refuseInHost("heartbeatInterval", heartbeatInterval != null);
@@ -527,7 +596,9 @@ public final class RaftNodeBuilder<R> {
                 VersionSupport.of("", maxClusterVersion),
                 tls == null ? null : tls.load(),
                 executor,
-                List.copyOf(listeners));
+                List.copyOf(listeners),
+                clientPort,
+                Map.copyOf(queries));
     }
 
     private Config config(ServerId id) {

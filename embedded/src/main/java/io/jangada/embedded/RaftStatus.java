@@ -1,5 +1,6 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.LibraryAdvice;
 import io.jangada.node.Node;
 import io.jangada.node.Readiness;
 import io.jangada.node.boot.BootGuard;
@@ -36,7 +37,7 @@ public final class RaftStatus {
         }
         return state.isReady()
                 ? state
-                : Readiness.notReady(state.cause(), MemberEvents.withLibraryAdvice(state.reason()));
+                : Readiness.notReady(state.cause(), LibraryAdvice.reword(state.reason()));
     }
 
     /** Returns this member's id. */

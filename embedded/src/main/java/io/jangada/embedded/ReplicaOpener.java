@@ -78,6 +78,10 @@ record ReplicaOpener<R>(
                 .self(memberId)
                 .electionTimeout(settings.electionTimeout())
                 .executor(callbacks);
+        ClientPort clientPort = settings.clientPort();
+        if (clientPort != null) {
+            builder.serveClients(clientPort); // The replica only names it to its peers.
+        }
         PeerTls tls = settings.tls();
         if (tls != null) {
             return builder.tls(tls);

@@ -95,7 +95,7 @@ class FoundingTest {
             RaftNode<Long> node = cluster.start(onNewDisk(id));
             assertThat(node.status().readiness().cause()).isEqualTo(Readiness.Cause.REFUSED);
             assertThat(node.status().readiness().reason())
-                    .contains("readmitMember", "OfflineTools.forceNewCluster")
+                    .contains("jangada raft readmit", "OfflineTools.forceNewCluster")
                     .doesNotContain("--");
         }
     }

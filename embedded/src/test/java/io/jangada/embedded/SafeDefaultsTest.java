@@ -118,6 +118,7 @@ class SafeDefaultsTest extends ClusterTestBase {
         } finally {
             log.removeHandler(handler);
         }
+        assertThat(warnings).noneMatch(line -> line.contains("--initial-cluster"));
         assertFails(
                 cluster.node(1).awaitReady(Duration.ofSeconds(1)),
                 FailureReason.TIMED_OUT,
@@ -140,7 +141,7 @@ class SafeDefaultsTest extends ClusterTestBase {
 
         RaftNode<Long> rolledBack = cluster.start(cluster.founder(3, 3).directory(older));
         Await.until("the ruling", () -> rolledBack.status().stopReason().isPresent());
-        assertFails(rolledBack.awaitReady(), FailureReason.STOPPED, "call readmitMember");
+        assertFails(rolledBack.awaitReady(), FailureReason.STOPPED, "jangada raft readmit 3");
         Await.until("the refusal", () -> first.status().refusedMembers().contains(3L));
         first.readmitMember(3).join();
         Await.until("the re-admission", () -> rolledBack.status().stopReason().isEmpty());
@@ -153,7 +154,10 @@ class SafeDefaultsTest extends ClusterTestBase {
         cluster.start(cluster.joiner(3, 1).directory(wiped).listener(events));
         events.await("failed member 3 has failed: member 3 has lost its data");
         assertThat(events.events.getLast())
-                .contains("call readmitMember", "(removeMember)", "OfflineTools.forceNewCluster")
+                .contains(
+                        "jangada raft readmit 3",
+                        "(jangada raft members remove 3)",
+                        "OfflineTools.forceNewCluster")
                 .doesNotContain("member readmit", "member remove", "--");
         cluster.stop(3);
         long refuser = first.status().refusedMembers().contains(3L) ? 1 : 2;

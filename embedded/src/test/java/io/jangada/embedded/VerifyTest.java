@@ -100,7 +100,7 @@ final class VerifyTest {
             assertThatIOException()
                     .isThrownBy(() -> cluster.founder(1, 1).start())
                     .withMessageStartingWith("directory " + cluster.directory(1) + ": member/boots")
-                    .withMessageContaining("call readmitMember");
+                    .withMessageContaining("jangada raft readmit");
 
             Files.delete(boots);
             cluster.startFounders(1);

@@ -335,6 +335,7 @@ final class LauncherTest {
         "help lease grant, client, lease grant --help",
         "help bench restart, bench, restart --help",
         "help server, server, server --help",
+        "help raft members, server, raft members --help",
         "help flags, client, --help"
     })
     void helpDelegatesToCommand(String line, String module, String passed) throws Exception {

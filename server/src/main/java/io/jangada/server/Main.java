@@ -2,6 +2,8 @@ package io.jangada.server;
 
 import io.jangada.server.cli.CertificatesCommand;
 import io.jangada.server.cli.DemoCommand;
+import io.jangada.server.cli.RaftCommand;
+import io.jangada.server.cli.RaftVerifyCommand;
 import io.jangada.server.cli.RepairCommand;
 import io.jangada.server.cli.ReplayCommand;
 import io.jangada.server.cli.ServerCommand;
@@ -33,7 +35,8 @@ import java.util.concurrent.atomic.AtomicReference;
             SnapshotCommand.class,
             VerifyCommand.class,
             RepairCommand.class,
-            CertificatesCommand.class
+            CertificatesCommand.class,
+            RaftCommand.class
         },
         description = "A replicated key-value database that speaks the etcd v3 API.",
         version = "jangada " + ReportedVersions.JANGADA + ", etcd API " + ReportedVersions.SERVER,
@@ -123,7 +126,10 @@ public final class Main {
         });
         line.setParameterExceptionHandler((invalid, _) -> {
             Object command = invalid.getCommandLine().getCommand();
-            boolean tool = command instanceof VerifyCommand || command instanceof RepairCommand;
+            boolean tool =
+                    command instanceof VerifyCommand
+                            || command instanceof RepairCommand
+                            || command instanceof RaftVerifyCommand;
             int refused = printError(String.valueOf(invalid.getMessage()));
             return tool ? VerifyCommand.EXIT_USAGE : refused;
         });

@@ -112,12 +112,14 @@ public class LibraryDirectory extends DataDirectory<IOException> {
 
     /** Replaces the node's advice for operators of the server. */
     public static String reword(String reason) {
-        return reason.replace("start it once more with --force-new-cluster", UNFINISHED_FORCE)
-                .replace(
-                        "--initial-cluster-state existing and all members in --initial-cluster",
-                        "join")
-                .replaceAll("run \"jangada member readmit \\p{XDigit}+\"", "call readmitMember")
+        return LibraryAdvice.reword(reason)
+                .replace("start it once more with --force-new-cluster", UNFINISHED_FORCE)
                 .replaceFirst("^" + BootFile.FILE + ": ", BOOTS + ": ");
+    }
+
+    @Override
+    public String rewordAdvice(String advice) {
+        return LibraryAdvice.reword(advice);
     }
 
     @Override

@@ -44,7 +44,15 @@ public final class PicocliModel {
         // The launcher passes these to the server module, so only their names are known here.
         addNames(
                 commands,
-                List.of("server", "demo", "verify", "repair", "certificates", "replay", "help"));
+                List.of(
+                        "server",
+                        "demo",
+                        "verify",
+                        "repair",
+                        "certificates",
+                        "replay",
+                        "raft",
+                        "help"));
         for (CommandDefinition group : CommandSpecs.root().subcommands()) {
             addNames(subcommand(commands, group.name()), group.launcherCommands());
         }

@@ -80,6 +80,18 @@ public final class BackupWriter implements Iterator<ByteBuffer> {
      */
     public static <H extends BackupHeader> BackupSummary<H> write(H header, Image state, Path file)
             throws IOException {
+        return replace(file, (partial, out) -> write(header, state, out));
+    }
+
+    /**
+     * Writes a file's contents to {@code out}, which is the unbuffered stream of {@code partial}.
+     */
+    public interface Contents<T> {
+        T write(Path partial, OutputStream out) throws IOException;
+    }
+
+    /** Replaces {@code file} in that way with any contents, unless writing them throws. */
+    public static <T> T replace(Path file, Contents<T> contents) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null || Files.isDirectory(file)) {
             throw new IOException(file + " is a directory; give the name of the backup file");
@@ -93,9 +105,9 @@ public final class BackupWriter implements Iterator<ByteBuffer> {
         }
         Path partial = Files.createTempFile(directory, file.getFileName() + ".", ".part");
         try {
-            BackupSummary<H> summary;
+            T summary;
             try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
-                summary = write(header, state, Channels.newOutputStream(channel));
+                summary = contents.write(partial, Channels.newOutputStream(channel));
                 channel.force(true);
             }
             Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);

@@ -75,4 +75,9 @@ public abstract class DataDirectory<E extends Exception> implements Closeable {
     public abstract E unusable(IOException cause);
 
     public abstract E unreadable(Path file, IOException cause);
+
+    /** Makes a log line's advice, which is worded for the server, name this product's commands. */
+    public String rewordAdvice(String advice) {
+        return advice;
+    }
 }

@@ -162,7 +162,11 @@ public final class Host<E extends Exception> implements Closeable {
                         limits);
         TransportHost host =
                 new TransportHost(
-                        sockets.get(), environment.clock(), environment.timer()::scheduleOn, token);
+                        sockets.get(),
+                        environment.clock(),
+                        environment.timer()::scheduleOn,
+                        token,
+                        directory::rewordAdvice);
         transport = host.newTransport(settings, Objects.requireNonNull(incarnations), bootGuard);
         // Seeds report only committed configurations, so the entry that added a listed member is.
         if (record().addresses().urls().containsKey(self)) {

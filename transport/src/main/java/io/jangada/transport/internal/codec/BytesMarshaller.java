@@ -9,7 +9,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 
 /** The gRPC marshaller for messages that are already encoded. gRPC limits their size. */
-enum BytesMarshaller implements MethodDescriptor.Marshaller<Bytes> {
+public enum BytesMarshaller implements MethodDescriptor.Marshaller<Bytes> {
     INSTANCE;
 
     @Override

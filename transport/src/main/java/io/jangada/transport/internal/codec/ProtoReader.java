@@ -69,7 +69,7 @@ public final class ProtoReader {
         return values;
     }
 
-    Bytes bytes(int field) throws Malformed {
+    public Bytes bytes(int field) throws Malformed {
         Bytes last = Bytes.EMPTY;
         for (Cursor cursor = new Cursor(message); cursor.find(tag(field, LENGTH_DELIMITED)); ) {
             last = cursor.content();

@@ -471,7 +471,10 @@ public final class OutboundConnection {
             warnings.warn(GrpcVersions.describe(unlinked));
         } else if (refused) {
             warnOfLastingFailure(
-                    reason, "refused by peer " + where + HandshakeErrors.forRefused(reason));
+                    reason,
+                    "refused by peer "
+                            + where
+                            + helloExchange.reword(HandshakeErrors.forRefused(reason)));
         } else if (current.accepted) {
             LOG.log(routineLevel(), "lost the connection to peer " + where + reason);
         } else if (isUntrustedCertificate(status)) {

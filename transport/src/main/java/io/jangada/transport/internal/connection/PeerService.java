@@ -255,7 +255,9 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
                 refused.description(),
                 "refused the peer at %s: %s"
                         .formatted(
-                                address(call), HandshakeErrors.forRefuser(refused.description())));
+                                address(call),
+                                helloExchange.reword(
+                                        HandshakeErrors.forRefuser(refused.description()))));
         helloExchange.founding().addTo(trailers);
         if (refused.removed()) {
             trailers.put(HelloExchange.REMOVED_TRAILER, "yes");

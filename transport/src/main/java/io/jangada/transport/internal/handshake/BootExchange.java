@@ -23,12 +23,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * Carries the {@link BootGuard}'s claims in hellos, and its rulings in trailers. Unless both
  * members have a guard, there is no claim and every hello passes. Thread-safe.
  */
-public record BootExchange(ServerId self, @Nullable BootGuard guard) {
+public record BootExchange(
+        ServerId self, @Nullable BootGuard guard, UnaryOperator<String> wording) {
     private static final System.Logger LOG = System.getLogger(BootExchange.class.getName());
 
     private static final Metadata.Key<byte[]> RULING_TRAILER =
@@ -169,7 +171,7 @@ public record BootExchange(ServerId self, @Nullable BootGuard guard) {
                                 .formatted(
                                         by,
                                         RefusalAdvice.evidence(refused.cause()),
-                                        RefusalAdvice.readmit(self.toString())));
+                                        wording.apply(RefusalAdvice.readmit(self.toString()))));
             }
         } else if (changed) {
             LOG.log(

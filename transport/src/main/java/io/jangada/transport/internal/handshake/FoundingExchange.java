@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Tells the {@link FoundingGuard} how the hellos of the control connections were answered, and logs
@@ -36,6 +37,7 @@ public final class FoundingExchange {
 
     private final @Nullable BootGuard guard;
     private final PeerDirectory peers;
+    private final UnaryOperator<String> wording;
     private final RateLimitedLog errors =
             new RateLimitedLog(
                     System.getLogger(FoundingExchange.class.getName()),
@@ -50,7 +52,9 @@ public final class FoundingExchange {
 
     private volatile boolean refusalLogged;
 
-    FoundingExchange(@Nullable BootGuard guard, PeerDirectory peers) {
+    FoundingExchange(
+            @Nullable BootGuard guard, PeerDirectory peers, UnaryOperator<String> wording) {
+        this.wording = wording;
         this.guard = guard;
         this.peers = peers;
     }
@@ -90,7 +94,7 @@ public final class FoundingExchange {
             ServerId caller = new ServerId(hello.from());
             guard.founding().onCalledByOtherCluster(caller);
             logRefusal(guard.founding());
-            errors.warn(RefusalAdvice.twoHistories(caller + " at " + advertised));
+            logError(RefusalAdvice.twoHistories(caller + " at " + advertised));
         }
         if (!hasEmptyLog()) {
             return;
@@ -182,7 +186,7 @@ public final class FoundingExchange {
     /** Reports that the data at the address of {@code peer} does not stem from this member's. */
     void onOtherHistory(ServerId peer) {
         if (guard != null && !hasEmptyLog()) {
-            errors.warn(
+            logError(
                     RefusalAdvice.twoHistories(
                             peer + " at " + peers.all().getOrDefault(peer, List.of())));
         }
@@ -199,7 +203,11 @@ public final class FoundingExchange {
         String reason = founding.describe();
         if (reason != null && founding.isRefused()) {
             refusalLogged = true;
-            errors.warn(reason);
+            logError(reason);
         }
+    }
+
+    private void logError(String advice) {
+        errors.warn(wording.apply(advice));
     }
 }

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -61,6 +62,8 @@ public final class HelloExchange {
     /** Founders with this cluster token or name may ask for their former cluster. */
     private volatile @Nullable String clusterToken;
 
+    private volatile UnaryOperator<String> wording = UnaryOperator.identity();
+
     /** The member behind this transport; null until the transport starts. */
     private volatile @Nullable Receiver member;
 
@@ -69,8 +72,8 @@ public final class HelloExchange {
             PeerDirectory peers,
             Incarnations incarnations,
             @Nullable BootGuard bootGuard) {
-        this.boots = new BootExchange(settings.self(), bootGuard);
-        this.founding = new FoundingExchange(bootGuard, peers);
+        this.boots = new BootExchange(settings.self(), bootGuard, this::reword);
+        this.founding = new FoundingExchange(bootGuard, peers, this::reword);
         this.settings = settings;
         this.peers = peers;
         this.incarnations = incarnations;
@@ -91,6 +94,15 @@ public final class HelloExchange {
 
     public void setClusterToken(@Nullable String token) {
         clusterToken = token;
+    }
+
+    public void setWording(UnaryOperator<String> product) {
+        wording = product;
+    }
+
+    /** Makes the advice in a log line name the commands of the product that runs this member. */
+    public String reword(String advice) {
+        return wording.apply(advice);
     }
 
     /** Whether the request comes from the address of a member that has run in this cluster. */

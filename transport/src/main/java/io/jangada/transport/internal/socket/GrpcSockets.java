@@ -52,10 +52,14 @@ public final class GrpcSockets {
     }
 
     public static ServerBuilder<?> serverBuilder(TransportSettings settings, PeerSockets sockets) {
-        ServerBuilder<?> builder = sockets.newServerBuilder(settings);
+        return harden(sockets.newServerBuilder(settings))
+                .maxInboundMessageSize(PeerProtocol.messageBytesMax(settings.limits()));
+    }
+
+    /** Adds the limits and timeouts that the peer port and the client port share. */
+    static ServerBuilder<?> harden(ServerBuilder<?> builder) {
         GrpcLogThrottle.install(builder.getClass().getPackageName());
         return builder.directExecutor()
-                .maxInboundMessageSize(PeerProtocol.messageBytesMax(settings.limits()))
                 .maxInboundMetadataSize(HEADER_BYTES_MAX)
                 .decompressorRegistry(DecompressorRegistry.emptyInstance())
                 .compressorRegistry(CompressorRegistry.newEmptyInstance())

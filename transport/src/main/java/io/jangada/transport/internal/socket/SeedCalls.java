@@ -38,7 +38,7 @@ public final class SeedCalls implements AutoCloseable {
     private final TransportSockets sockets;
     private final List<ManagedChannel> channels = new ArrayList<>();
 
-    private SeedCalls(TransportSockets sockets) {
+    public SeedCalls(TransportSockets sockets) {
         this.sockets = sockets;
     }
 
@@ -108,7 +108,8 @@ public final class SeedCalls implements AutoCloseable {
         }
     }
 
-    private ManagedChannel connect(Address address, @Nullable PeerTls tls, Duration timeout) {
+    /** Returns a channel that {@link #close} ends. */
+    public ManagedChannel connect(Address address, @Nullable PeerTls tls, Duration timeout) {
         channels.add(sockets.newSeedChannel(address, tls, timeout));
         return channels.getLast();
     }

@@ -44,6 +44,7 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
@@ -64,9 +65,21 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
 
     private final EventLoopGroup raftLoop = newEventLoops(1, RAFT_THREAD_NAME);
     private final EventLoopGroup loops = newEventLoops(EVENT_LOOP_COUNT - 1, THREAD_NAME);
+    private final List<ServerServiceDefinition> otherServices;
+
+    public ShadedPeerSockets() {
+        this(List.of());
+    }
+
+    /**
+     * Creates sockets whose port also has these services, whose calls arrive on the Raft thread.
+     */
+    public ShadedPeerSockets(List<ServerServiceDefinition> otherServices) {
+        this.otherServices = otherServices;
+    }
 
     @SuppressWarnings("deprecation") // Older versions of gRPC lack the replacement.
-    private static EventLoopGroup newEventLoops(int count, String name) {
+    static EventLoopGroup newEventLoops(int count, String name) {
         ThreadFactory threads = new DefaultThreadFactory(name, true);
         if (EPOLL) {
             // A conditional expression would link to a superclass that older versions lack.
@@ -87,7 +100,7 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
 
     @Override
     public Server newServer(TransportSettings settings, ServerServiceDefinition service) {
-        return configureServer(settings).addService(service).build();
+        return configureServer(settings).addService(service).addServices(otherServices).build();
     }
 
     /** Returns a builder that lacks only the services. */
@@ -112,7 +125,7 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
         return GrpcSockets.newSeedChannel(address, tls, connectTimeout, this);
     }
 
-    private static Executor directCallExecutor(ServerCall<?, ?> call, Metadata headers) {
+    static Executor directCallExecutor(ServerCall<?, ?> call, Metadata headers) {
         return Runnable::run;
     }
 
@@ -150,7 +163,7 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
                 new ShadedConnectionLimiter(settings.limits().connectionsMax());
         return builder.bossEventLoopGroup(loops)
                 .workerEventLoopGroup(raftLoop)
-                .channelFactory(() -> newServerChannel(unbound.next(), limiter))
+                .channelFactory(() -> newServerChannel(unbound.next(), limiter, raftLoop))
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
                 .flowControlWindow(WINDOW_BYTES);
     }
@@ -163,7 +176,8 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
         return EPOLL ? new DomainSocketAddress(path) : UnixDomainSocketAddress.of(path);
     }
 
-    private ServerChannel newServerChannel(Address address, ShadedConnectionLimiter limiter) {
+    static ServerChannel newServerChannel(
+            Address address, ShadedConnectionLimiter limiter, EventLoopGroup worker) {
         ServerChannel listener;
         if (address.socketPath() == null) {
             listener = EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
@@ -174,12 +188,21 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
                             : NioUnixSockets.newServerChannel();
         }
         ChannelPipeline unused =
-                listener.pipeline().addLast(limiter, new ShadedAcceptPacer(raftLoop));
+                listener.pipeline().addLast(limiter, new ShadedAcceptPacer(worker));
         return listener;
     }
 
     @Override
     public ManagedChannelBuilder<?> newChannelBuilder(
+            Address address,
+            String target,
+            @Nullable PeerTls tls,
+            Duration connectTimeout,
+            ScheduledExecutorService loop) {
+        return channelBuilder(address, target, tls, connectTimeout, loop);
+    }
+
+    static ManagedChannelBuilder<?> channelBuilder(
             Address address,
             String target,
             @Nullable PeerTls tls,
@@ -219,7 +242,7 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
                 .withOption(EpollChannelOption.TCP_USER_TIMEOUT, null);
     }
 
-    private static SslContext sslContext(SslContextBuilder builder, PeerTls tls) {
+    static SslContext sslContext(SslContextBuilder builder, PeerTls tls) {
         try {
             return GrpcSslContexts.configure(builder, SslProvider.JDK)
                     .trustManager(tls.trust())

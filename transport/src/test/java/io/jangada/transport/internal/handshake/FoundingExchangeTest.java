@@ -67,7 +67,8 @@ class FoundingExchangeTest {
                         new PeerDirectory(
                                 TestTransport.settings(2, 1, 1, 1),
                                 TestTransport.WARNINGS,
-                                () -> now));
+                                () -> now),
+                        advice -> advice);
         exchange.begin();
     }
 

@@ -1,4 +1,4 @@
-package io.jangada.embedded;
+package io.jangada.embedded.internal;
 
 import io.jangada.tls.Demands;
 import io.jangada.tls.Identity;
@@ -15,15 +15,16 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
 
 /** A builder's TLS setting, whose files are read at the start. */
-interface TlsSource {
+public interface TlsSource {
     PeerTls load() throws IOException;
 
     static TlsSource ofPem(Path authority, Path certificate, Path key) {
-        Arguments.requireNonNull("tls authority", authority);
-        Arguments.requireNonNull("tls certificate", certificate);
-        Arguments.requireNonNull("tls key", key);
+        Objects.requireNonNull(authority, "tls authority must not be null");
+        Objects.requireNonNull(certificate, "tls certificate must not be null");
+        Objects.requireNonNull(key, "tls key must not be null");
         return () -> {
             try {
                 Identity identity = Identity.of(certificate, key);

@@ -1,0 +1,122 @@
+package io.jangada.embedded;
+
+import io.jangada.embedded.internal.TlsSource;
+import io.jangada.embedded.internal.remote.ClientTrust;
+import io.jangada.tls.Demands;
+import io.jangada.tls.Trust;
+import io.jangada.transport.PeerTls;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * The settings of the port on which a member serves {@link RaftClient}s; see {@link
+ * RaftNodeBuilder#serveClients}. It is immutable.
+ *
+ * <p>The port uses TLS if the peers do. It then presents the member's certificate, and needs {@link
+ * #withAuthority} or {@link #withTrust}.
+ */
+public final class ClientPort {
+    private static final int BUDGET_BYTES_DEFAULT = 32 << 20;
+
+    /** Has room for the largest request together with the largest response. */
+    private static final int BUDGET_BYTES_MIN = 16 << 20;
+
+    final String address;
+    final String listen;
+    final int budgetBytes;
+    private final @Nullable TrustSource trust;
+
+    private interface TrustSource {
+        X509ExtendedTrustManager load() throws IOException;
+    }
+
+    private ClientPort(
+            String address, String listen, int budgetBytes, @Nullable TrustSource trust) {
+        this.address = address;
+        this.listen = listen;
+        this.budgetBytes = budgetBytes;
+        this.trust = trust;
+    }
+
+    /** Returns the settings for the {@code host:port} at which clients reach this process. */
+    public static ClientPort at(String address) {
+        String checked = PeerUrls.requirePeerAddress("the client port", address);
+        return new ClientPort(checked, checked, BUDGET_BYTES_DEFAULT, null);
+    }
+
+    /**
+     * Listens on another {@code host:port} than the one that clients are told, such as {@code
+     * 0.0.0.0:7001}.
+     */
+    public ClientPort withListen(String listen) {
+        return new ClientPort(
+                address, PeerUrls.requireAddress("listen", listen), budgetBytes, trust);
+    }
+
+    /**
+     * Admits the clients of the authorities in a PEM file, which is reloaded when it changes. The
+     * start fails if the members trust one of those authorities.
+     */
+    public ClientPort withAuthority(Path authority) {
+        Arguments.requireNonNull("authority", authority);
+        return new ClientPort(
+                address, listen, budgetBytes, () -> Trust.of(authority, null, Demands.NONE));
+    }
+
+    /** Like {@link #withAuthority}, with a trust manager of your own. */
+    public ClientPort withTrust(X509ExtendedTrustManager clients) {
+        Arguments.requireNonNull("trust", clients);
+        return new ClientPort(address, listen, budgetBytes, () -> clients);
+    }
+
+    /**
+     * Sets the memory for connections, requests and responses, from 16 MiB to 1 GiB. The default is
+     * 32 MiB. Each MiB allows eight connections.
+     */
+    public ClientPort withMemoryBudget(long bytes) {
+        Arguments.requireRange("the client port's memory budget", bytes, BUDGET_BYTES_MIN, 1 << 30);
+        return new ClientPort(address, listen, (int) bytes, trust);
+    }
+
+    /** Returns this port's TLS settings, which follow from those of the peers. */
+    @Nullable PeerTls loadTls(@Nullable PeerTls peers) throws IOException {
+        if (peers == null && trust == null) {
+            return null;
+        }
+        if (peers == null || !peers.mutual()) {
+            throw new IllegalArgumentException(
+                    "serveClients with TLS needs mutual tls between the members, or a client could"
+                            + " act as a member");
+        }
+        if (trust == null) {
+            throw new IllegalArgumentException(
+                    "serveClients with tls needs ClientPort.withAuthority, for an authority that"
+                            + " signs only clients");
+        }
+        TlsSource.requireCovers(peers, PeerUrls.parse("https://" + address), "the client port");
+        try {
+            return new PeerTls(
+                    peers.serves(),
+                    peers.asks(),
+                    new ClientTrust(trust.load(), peers.trust()),
+                    true,
+                    peers.protocols(),
+                    peers.suites(),
+                    peers.proof());
+        } catch (CertificateException | IOException unusable) {
+            throw new IOException(
+                    "serveClients: "
+                            + (unusable instanceof FileSystemException
+                                    ? unusable
+                                    : unusable.getMessage()),
+                    unusable);
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.jangada.embedded;
+
+import io.jangada.embedded.internal.host.RetryLoop;
+import io.jangada.embedded.internal.remote.ClientRequest;
+import io.jangada.embedded.internal.remote.ClientResponse;
+import io.jangada.embedded.internal.remote.GroupShares;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Malformed;
+import io.jangada.transport.internal.rpc.ClientCallServer;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Passes each request of a client port to its group. The port's event loop calls it. */
+final class ClientService {
+    private static final int MESSAGE_CHARS_MAX = 1000;
+
+    private final RemoteAccess access;
+    private final ClientPortDirectory directory;
+    private final GroupShares shares;
+
+    ClientService(RemoteAccess access, ClientPort port) {
+        this.access = access;
+        this.directory = new ClientPortDirectory(port.address);
+        this.shares = new GroupShares(ClientCallServer.bytesForCalls(port.budgetBytes));
+    }
+
+    CompletableFuture<Bytes> handle(Bytes bytes) {
+        ClientRequest request;
+        try {
+            request = ClientRequest.decode(bytes);
+        } catch (Malformed malformed) {
+            return CompletableFuture.completedFuture(
+                    new ClientResponse.Failure(
+                                    FailureReason.INVALID,
+                                    "the request is malformed: " + malformed.what(),
+                                    false)
+                            .encode());
+        }
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(this::route)
+                .exceptionally(thrown -> failure(request, RetryLoop.unwrap(thrown)))
+                .thenApply(ClientResponse::encode);
+    }
+
+    private CompletableFuture<ClientResponse> route(ClientRequest request) {
+        GroupLookup groups = null;
+        RaftNode<?> member;
+        try {
+            access.requireCluster(request.cluster());
+            groups = access.groups();
+            member = groups.member(request.group());
+            String stopped = member.stopReason();
+            if (stopped != null) {
+                throw new RaftException(FailureReason.STOPPED, stopped);
+            }
+        } catch (RaftException absent) {
+            return groups != null && request.kind() == ClientRequest.Kind.LOCATE
+                    ? directory.referToPeers(groups, absent)
+                    : CompletableFuture.completedFuture(
+                            new ClientResponse.Elsewhere(
+                                    absent.reason(),
+                                    String.valueOf(absent.getMessage()),
+                                    List.of()));
+        }
+        long bytes = (long) ClientCallServer.CALL_BYTES + request.payload().size();
+        if (!shares.tryAcquire(request.group(), bytes)) {
+            throw new RaftException(
+                    FailureReason.BUSY,
+                    "the pending requests fill this group's share of the client port");
+        }
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(admitted -> execute(member, admitted))
+                .whenComplete((response, failure) -> shares.release(request.group(), bytes));
+    }
+
+    private CompletableFuture<ClientResponse> execute(RaftNode<?> member, ClientRequest request) {
+        return switch (request.kind()) {
+            case LOCATE -> directory.locate(member);
+            case OPEN_SESSION -> member.clientRequests().openSession();
+            case CLOSE_SESSION -> member.clientRequests().closeSession(request);
+            case PROPOSE -> member.clientRequests().propose(request);
+            case QUERY -> member.clientRequests().query(request);
+        };
+    }
+
+    private static ClientResponse failure(ClientRequest request, Throwable thrown) {
+        if (thrown instanceof RaftException known) {
+            return new ClientResponse.Failure(
+                    known.reason(), String.valueOf(known.getMessage()), known.mayHaveTakenEffect());
+        }
+        String message = "the request has failed on the member: " + thrown;
+        return new ClientResponse.Failure(
+                FailureReason.INVALID,
+                message.substring(0, Math.min(message.length(), MESSAGE_CHARS_MAX)),
+                request.kind() == ClientRequest.Kind.PROPOSE);
+    }
+}

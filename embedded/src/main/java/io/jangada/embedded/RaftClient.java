@@ -1,0 +1,258 @@
+package io.jangada.embedded;
+
+import io.jangada.embedded.internal.CallbackExecutor;
+import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.remote.ClientRequest;
+import io.jangada.embedded.internal.remote.ClientResponse;
+import io.jangada.embedded.internal.remote.GroupShares;
+import io.jangada.node.RaftCodec;
+import io.jangada.raft.Bytes;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+
+/**
+ * Sends commands and linearizable queries to a cluster that {@linkplain
+ * RaftNodeBuilder#serveClients serves clients}, from a process that is no member.
+ *
+ * <pre>{@code
+ * RaftClient<Transfer, String> bank = RaftClient.builder(Transfer.CODEC, RaftCodec.ofString())
+ *         .cluster("bank").seeds("a:7001", "b:7001").tls(authority, certificate, key).build();
+ * RaftOutcome<String> outcome = bank.propose(transfer).join();
+ * long balance = bank.query(BALANCE, "anna").join();
+ * }</pre>
+ *
+ * <p>The client finds the leader and follows changes. It retries a request until the {@linkplain
+ * RaftClientBuilder#requestTimeout request timeout}, and a session keeps a command from being
+ * applied twice. Commands that are pending together may be applied in any order.
+ *
+ * <p>This class is thread-safe, and only {@link #close} blocks. Callbacks of its futures may block,
+ * and cancelling a future does not cancel its request. A value that its codec cannot encode causes
+ * an {@link IllegalArgumentException} at once.
+ *
+ * @param <C> the type of the commands
+ * @param <R> the type of their results
+ */
+public final class RaftClient<C, R> implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(RaftClient.class.getName());
+    private static final String CLOSED = "the client was closed";
+    private static final long PENDING_BYTES_MAX = 64 << 20;
+    private static final long REQUEST_BYTES = 4 << 10;
+    private static final int GROUPS_MAX = 16_384;
+
+    private final RaftCodec<C> commands;
+    private final RaftCodec<R> results;
+    private final RemoteCluster cluster;
+    private final Duration requestTimeout;
+    private final CallbackExecutor callbacks;
+    private final RequestGate gate;
+    private final GroupShares shares = new GroupShares(PENDING_BYTES_MAX);
+    private final ScheduledExecutorService loop;
+
+    /** Keeps a request from being queued for the loop behind the close. */
+    private final Object closeLock = new Object();
+
+    private volatile boolean closed;
+
+    // Owned by the loop.
+    private final LinkedHashMap<Long, RemoteGroup> groups = new LinkedHashMap<>(16, 0.75f, true);
+    private final Set<RemoteRequest> pending = new HashSet<>();
+
+    RaftClient(
+            RaftCodec<C> commands,
+            RaftCodec<R> results,
+            RemoteCluster cluster,
+            Duration requestTimeout,
+            @Nullable Executor executor) {
+        this.commands = commands;
+        this.results = results;
+        this.cluster = cluster;
+        this.requestTimeout = requestTimeout;
+        this.loop = cluster.channels.loop();
+        this.callbacks = new CallbackExecutor("jangada-client-callback", executor);
+        this.gate =
+                new RequestGate(
+                        new HostEnvironment(
+                                System::nanoTime, loop::schedule, ShadedPeerSockets::new),
+                        callbacks,
+                        () -> closed ? CLOSED : null);
+    }
+
+    /**
+     * Returns a builder for a client with the state machine's codecs. {@link RaftCodec#ofBytes}
+     * fits any.
+     */
+    public static <C, R> RaftClientBuilder<C, R> builder(
+            RaftCodec<C> commands, RaftCodec<R> results) {
+        return new RaftClientBuilder<>(commands, results);
+    }
+
+    /**
+     * Has a cluster of {@link RaftNode}s apply a command of at most 4 MiB. The outcome is unknown
+     * only if the timeout passes, this client is closed or its session ends after an attempt that
+     * may have been applied. A result that exceeds 4 MiB, or on which a codec fails, is {@linkplain
+     * RaftOutcome.Applied#hasResult unavailable}.
+     */
+    public CompletableFuture<RaftOutcome<R>> propose(C command) {
+        return sendCommand(ClientRequest.NO_GROUP, command);
+    }
+
+    /** Like {@link #propose(Object)}, for one group of a cluster of {@link RaftHost}s. */
+    public CompletableFuture<RaftOutcome<R>> propose(long group, C command) {
+        return sendCommand(Arguments.requireRange("group", group, 0, Long.MAX_VALUE), command);
+    }
+
+    /**
+     * Asks a cluster of {@link RaftNode}s. The answer reflects every command that was acknowledged
+     * before this call. The future fails with a {@link RaftException}.
+     */
+    public <Q, A> CompletableFuture<A> query(RaftQuery<Q, A> query, Q argument) {
+        return sendQuery(ClientRequest.NO_GROUP, query, argument);
+    }
+
+    /** Like {@link #query(RaftQuery, Object)}, for one group of a cluster of {@link RaftHost}s. */
+    public <Q, A> CompletableFuture<A> query(long group, RaftQuery<Q, A> query, Q argument) {
+        return sendQuery(
+                Arguments.requireRange("group", group, 0, Long.MAX_VALUE), query, argument);
+    }
+
+    private CompletableFuture<RaftOutcome<R>> sendCommand(long group, C command) {
+        var request =
+                new ClientRequest(
+                        ClientRequest.Kind.PROPOSE,
+                        cluster.name,
+                        group,
+                        "",
+                        commands.name(),
+                        results.name(),
+                        null,
+                        commands.encode(command));
+        return gate.submitProposal(() ->
+                send(request).thenApply(this::applied).exceptionally(NodeOutcomes::toOutcome));
+    }
+
+    private RaftOutcome<R> applied(ClientResponse.Success response) {
+        if (response.summarized()) {
+            return new RaftOutcome.Applied<>(
+                    response.index(), null, response.payload(), response.repeated());
+        }
+        try {
+            return new RaftOutcome.Applied<>(
+                    response.index(),
+                    results.decode(response.payload()),
+                    null,
+                    response.repeated());
+        } catch (IllegalArgumentException undecodable) {
+            LOG.log(
+                    Level.WARNING,
+                    "the command at index %d was applied, but %s"
+                            .formatted(response.index(), undecodable.getMessage()));
+            return new RaftOutcome.Applied<>(
+                    response.index(), null, Bytes.EMPTY, response.repeated());
+        }
+    }
+
+    private <Q, A> CompletableFuture<A> sendQuery(long group, RaftQuery<Q, A> query, Q argument) {
+        Arguments.requireNonNull("query", query);
+        var request =
+                new ClientRequest(
+                        ClientRequest.Kind.QUERY,
+                        cluster.name,
+                        group,
+                        query.name,
+                        query.argument.name(),
+                        query.answer.name(),
+                        null,
+                        query.argument.encode(argument));
+        return gate.submit(() ->
+                send(request).thenApply(response -> decode(query.answer, response.payload())));
+    }
+
+    private static <A> A decode(RaftCodec<A> codec, Bytes answer) {
+        try {
+            return codec.decode(answer);
+        } catch (IllegalArgumentException undecodable) {
+            throw new RaftException(
+                    FailureReason.INVALID,
+                    String.valueOf(undecodable.getMessage()),
+                    false,
+                    undecodable);
+        }
+    }
+
+    private CompletableFuture<ClientResponse.Success> send(ClientRequest request) {
+        return CompletableFuture.completedFuture(request).thenCompose(this::admit);
+    }
+
+    private CompletableFuture<ClientResponse.Success> admit(ClientRequest request) {
+        long bytes =
+                REQUEST_BYTES + ClientRequests.requireSize("the request", request.payload()).size();
+        synchronized (closeLock) {
+            if (closed) {
+                throw new RaftException(FailureReason.STOPPED, CLOSED);
+            }
+            if (!shares.tryAcquire(request.group(), bytes)) {
+                throw new RaftException(
+                        FailureReason.BUSY, "this client has too many pending requests");
+            }
+            return CompletableFuture.completedFuture(request)
+                    .thenComposeAsync(this::start, loop)
+                    .whenComplete((response, failure) -> shares.release(request.group(), bytes));
+        }
+    }
+
+    private CompletableFuture<ClientResponse.Success> start(ClientRequest message) {
+        RemoteGroup group =
+                groups.computeIfAbsent(message.group(), id -> new RemoteGroup(cluster, id));
+        if (groups.size() > GROUPS_MAX) {
+            groups.pollFirstEntry(); // Its pending requests go on, and its session expires.
+        }
+        RemoteRequest request = new RemoteRequest(group, message);
+        pending.add(request);
+        return request.run(requestTimeout, gate)
+                .whenComplete((response, failure) -> pending.remove(request));
+    }
+
+    /**
+     * Fails the pending requests with {@link FailureReason#STOPPED}, and frees the connections and
+     * threads. It waits up to a second for the cluster to end its sessions, which otherwise expire
+     * after an hour.
+     */
+    @Override
+    public void close() {
+        synchronized (closeLock) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+        }
+        CompletableFuture.completedFuture(this)
+                .thenComposeAsync(RaftClient::endRequestsAndSessions, loop)
+                .handle((ended, failure) -> true)
+                .join();
+        cluster.channels.close();
+        callbacks.shutdown();
+    }
+
+    private CompletableFuture<Void> endRequestsAndSessions() {
+        List.copyOf(pending)
+                .forEach(
+                        request -> request.abort(new RaftException(FailureReason.STOPPED, CLOSED)));
+        var ended =
+                groups.values().stream()
+                        .map(RemoteGroup::closeSession)
+                        .toArray(CompletableFuture<?>[]::new);
+        cluster.refuseCalls();
+        return CompletableFuture.allOf(ended);
+    }
+}

@@ -1,0 +1,46 @@
+package io.jangada.embedded;
+
+import io.jangada.node.RaftCodec;
+
+import java.util.regex.Pattern;
+
+/**
+ * Declares a linearizable query, which members {@linkplain RaftNodeBuilder#query answer} and a
+ * {@link RaftClient} sends. It is immutable.
+ *
+ * @param <Q> the type of the argument
+ * @param <A> the type of the answer
+ */
+public final class RaftQuery<Q, A> {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+
+    final String name;
+    final RaftCodec<Q> argument;
+    final RaftCodec<A> answer;
+
+    private RaftQuery(String name, RaftCodec<Q> argument, RaftCodec<A> answer) {
+        this.name = name;
+        this.argument = Arguments.requireNonNull("argument", argument);
+        this.answer = Arguments.requireNonNull("answer", answer);
+    }
+
+    /**
+     * Returns a query with these codecs.
+     *
+     * @param name 1 to 64 letters, digits, dots, hyphens and underscores
+     */
+    public static <Q, A> RaftQuery<Q, A> of(
+            String name, RaftCodec<Q> argument, RaftCodec<A> answer) {
+        if (!NAME.matcher(Arguments.requireNonNull("name", name)).matches()) {
+            throw new IllegalArgumentException(
+                    "a query's name must be 1 to 64 letters, digits and . _ -, was "
+                            + Arguments.quote(name));
+        }
+        return new RaftQuery<>(name, argument, answer);
+    }
+
+    @Override
+    public String toString() {
+        return "RaftQuery[%s: %s -> %s]".formatted(name, argument.name(), answer.name());
+    }
+}

@@ -1,0 +1,98 @@
+package io.jangada.embedded;
+
+import io.grpc.ServerServiceDefinition;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.internal.rpc.AdminCallService;
+import io.jangada.transport.internal.rpc.ClientCallServer;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The client port and the administration service of one process. They exist before its members do,
+ * so that a wrong setting fails the start before anything is written. Thread-safe.
+ */
+final class RemoteAccess implements AutoCloseable {
+    private static final int ADMINISTRATORS_MAX = 64;
+
+    private final String cluster;
+    private final AdminService admin;
+    private final @Nullable ClientCallServer server;
+
+    /** Null before the start has ended, and after the close. */
+    private volatile @Nullable GroupLookup groups;
+
+    RemoteAccess(
+            String cluster,
+            PeerUrls urls,
+            @Nullable PeerTls tls,
+            @Nullable ClientPort port,
+            Set<String> administrators)
+            throws IOException {
+        if (!administrators.isEmpty() && (tls == null || !tls.mutual())) {
+            throw new IllegalArgumentException(
+                    "administrators needs mutual tls, because only a certificate names a caller");
+        }
+        this.cluster = cluster;
+        this.admin = new AdminService(this, tls, administrators);
+        this.server =
+                port == null
+                        ? null
+                        : new ClientCallServer(
+                                PeerUrls.parse(urls.toUrl("the client port", port.listen)),
+                                port.loadTls(tls),
+                                port.budgetBytes,
+                                new ClientService(this, port)::handle);
+    }
+
+    static Set<String> requireAdministrators(String... names) {
+        Arguments.requireRange(
+                "the number of administrators",
+                Arguments.requireNonNull("administrators", names).length,
+                0,
+                ADMINISTRATORS_MAX);
+        for (String name : names) {
+            if (Arguments.requireNonNull("an administrator's name", name).isBlank()) {
+                throw new IllegalArgumentException("an administrator's name must not be blank");
+            }
+        }
+        return Set.copyOf(List.of(names));
+    }
+
+    /** Returns what the peer port serves besides the peers. */
+    List<ServerServiceDefinition> newPeerPortServices() {
+        return List.of(AdminCallService.of(admin));
+    }
+
+    void serve(GroupLookup started) {
+        groups = started;
+    }
+
+    GroupLookup groups() {
+        GroupLookup current = groups;
+        if (current == null) {
+            throw new RaftException(FailureReason.STOPPED, "this member is starting or stopping");
+        }
+        return current;
+    }
+
+    void requireCluster(String expected) {
+        if (!expected.equals(cluster)) {
+            throw new RaftException(
+                    FailureReason.INVALID,
+                    "this member belongs to cluster \"%s\", not %s"
+                            .formatted(cluster, Arguments.quote(expected)));
+        }
+    }
+
+    @Override
+    public void close() {
+        groups = null;
+        if (server != null) {
+            server.close();
+        }
+    }
+}

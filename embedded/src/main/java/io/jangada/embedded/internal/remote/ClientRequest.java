@@ -1,0 +1,87 @@
+package io.jangada.embedded.internal.remote;
+
+import io.jangada.node.session.RequestId;
+import io.jangada.node.session.SessionId;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Malformed;
+import io.jangada.transport.internal.codec.ProtoReader;
+import io.jangada.transport.internal.codec.ProtoWriter;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request to a client port. The fields are numbered in the order of {@link #encode}.
+ *
+ * @param group {@link #NO_GROUP} for a plain member
+ * @param query the query's name, if this is one
+ * @param id the place of a command in its session, or any id of the session to close
+ */
+public record ClientRequest(
+        Kind kind,
+        String cluster,
+        long group,
+        String query,
+        String payloadCodec,
+        String resultCodec,
+        @Nullable RequestId id,
+        Bytes payload) {
+    public static final long NO_GROUP = -1;
+
+    /** The names travel on the wire. */
+    public enum Kind {
+        LOCATE,
+        OPEN_SESSION,
+        CLOSE_SESSION,
+        PROPOSE,
+        QUERY
+    }
+
+    public static ClientRequest of(Kind kind, String cluster, long group) {
+        return new ClientRequest(kind, cluster, group, "", "", "", null, Bytes.EMPTY);
+    }
+
+    public ClientRequest withId(RequestId next) {
+        return new ClientRequest(
+                kind, cluster, group, query, payloadCodec, resultCodec, next, payload);
+    }
+
+    public Bytes encode() {
+        ProtoWriter out =
+                new ProtoWriter()
+                        .string(1, kind.name())
+                        .string(2, cluster)
+                        .uint64(3, group + 1)
+                        .string(4, query)
+                        .string(5, payloadCodec)
+                        .string(6, resultCodec);
+        if (id != null) {
+            out.string(7, id.session().toString())
+                    .uint64(8, id.sequence())
+                    .uint64(9, id.firstIncomplete());
+        }
+        return out.message(10, payload).toBytes();
+    }
+
+    public static ClientRequest decode(Bytes bytes) throws Malformed {
+        ProtoReader in = new ProtoReader(bytes);
+        try {
+            Kind kind = Kind.valueOf(in.string(1));
+            RequestId id =
+                    kind == Kind.PROPOSE || kind == Kind.CLOSE_SESSION
+                            ? new RequestId(
+                                    SessionId.parse(in.string(7)), in.uint64(8), in.uint64(9))
+                            : null;
+            return new ClientRequest(
+                    kind,
+                    in.string(2),
+                    in.uint64(3) - 1,
+                    in.string(4),
+                    in.string(5),
+                    in.string(6),
+                    id,
+                    in.bytes(10));
+        } catch (IllegalArgumentException invalid) {
+            throw new Malformed("its kind is unknown, or its request id is invalid");
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.jangada.embedded.internal.remote;
+
+import io.jangada.embedded.FailureReason;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Malformed;
+import io.jangada.transport.internal.codec.ProtoReader;
+import io.jangada.transport.internal.codec.ProtoWriter;
+
+import java.util.List;
+
+/** A client port's response. Field 1 says which case it is. */
+public sealed interface ClientResponse {
+    /**
+     * A command's result, a query's answer or a session's id.
+     *
+     * @param view changes with the group's leader and members
+     * @param summarized whether the payload is only the summary of an unavailable result
+     */
+    record Success(long view, long index, boolean repeated, boolean summarized, Bytes payload)
+            implements ClientResponse {}
+
+    /** The request has failed at a member of the group. */
+    record Failure(FailureReason reason, String message, boolean mayHaveTakenEffect)
+            implements ClientResponse {}
+
+    /**
+     * The client ports of a group's members, the leader's first.
+     *
+     * @param view 0 if some member's port is not known yet
+     */
+    record Route(long view, List<String> addresses) implements ClientResponse {}
+
+    /**
+     * This port cannot serve the group, and has done nothing.
+     *
+     * @param reason what to report if no other port can either
+     * @param addresses other client ports to ask
+     */
+    record Elsewhere(FailureReason reason, String message, List<String> addresses)
+            implements ClientResponse {}
+
+    default Bytes encode() {
+        ProtoWriter out = new ProtoWriter();
+        switch (this) {
+            case Success success ->
+                    out.uint32(1, 1)
+                            .fixed64(2, success.view)
+                            .uint64(3, success.index)
+                            .bool(4, success.repeated)
+                            .bool(5, success.summarized)
+                            .message(6, success.payload);
+            case Failure failure ->
+                    out.uint32(1, 2)
+                            .string(7, failure.reason.name())
+                            .string(8, failure.message)
+                            .bool(9, failure.mayHaveTakenEffect);
+            case Route route ->
+                    out.uint32(1, 3).fixed64(2, route.view).repeatedString(10, route.addresses);
+            case Elsewhere other ->
+                    out.uint32(1, 4)
+                            .string(7, other.reason.name())
+                            .string(8, other.message)
+                            .repeatedString(10, other.addresses);
+        }
+        return out.toBytes();
+    }
+
+    static ClientResponse decode(Bytes bytes) throws Malformed {
+        ProtoReader in = new ProtoReader(bytes);
+        return switch (in.uint32(1)) {
+            case 1 -> new Success(in.fixed64(2), in.uint64(3), in.bool(4), in.bool(5), in.bytes(6));
+            case 2 -> new Failure(readReason(in), in.string(8), in.bool(9));
+            case 3 -> new Route(in.fixed64(2), in.repeatedString(10));
+            case 4 -> new Elsewhere(readReason(in), in.string(8), in.repeatedString(10));
+            default -> throw new Malformed("its kind is unknown");
+        };
+    }
+
+    private static FailureReason readReason(ProtoReader in) throws Malformed {
+        try {
+            return FailureReason.valueOf(in.string(7));
+        } catch (IllegalArgumentException unknown) {
+            throw new Malformed("its reason is unknown");
+        }
+    }
+}

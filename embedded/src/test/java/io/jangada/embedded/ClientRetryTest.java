@@ -1,0 +1,113 @@
+package io.jangada.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.embedded.internal.remote.ClientRequest;
+import io.jangada.embedded.internal.remote.ClientResponse;
+import io.jangada.node.RaftCodec;
+import io.jangada.node.session.RequestId;
+import io.jangada.node.session.SessionId;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Malformed;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
+import io.jangada.transport.internal.rpc.ClientCallServer;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/** A client against scripted ports, for sequences that a real cluster produces only by chance. */
+@Timeout(120)
+final class ClientRetryTest {
+    private static final ClientResponse EXPIRED =
+            new ClientResponse.Failure(FailureReason.SESSION_EXPIRED, "expired", false);
+    private static final ClientResponse LOST =
+            new ClientResponse.Failure(FailureReason.TIMED_OUT, "lost", true);
+
+    private final String first = "127.0.0.1:" + FreePorts.free();
+    private final AtomicLong sessions = new AtomicLong();
+    private volatile ClientResponse.Route route = new ClientResponse.Route(1, List.of(first));
+
+    private ClientResponse success(Bytes payload) {
+        return new ClientResponse.Success(route.view(), 1, false, false, payload);
+    }
+
+    private ClientResponse result(long value) {
+        return success(RaftCodec.ofLong().encode(value));
+    }
+
+    private ClientCallServer serve(String port, Function<ClientRequest, ClientResponse> script)
+            throws IOException {
+        return new ClientCallServer(
+                PeerUrls.parse("http://" + port),
+                null,
+                1 << 20,
+                bytes -> {
+                    try {
+                        ClientRequest request = ClientRequest.decode(bytes);
+                        ClientResponse response =
+                                switch (request.kind()) {
+                                    case LOCATE -> route;
+                                    case OPEN_SESSION ->
+                                            success(
+                                                    Bytes.utf8(
+                                                            new SessionId(
+                                                                            sessions
+                                                                                    .incrementAndGet(),
+                                                                            0)
+                                                                    .toString()));
+                                    case CLOSE_SESSION -> success(Bytes.EMPTY);
+                                    case PROPOSE, QUERY -> script.apply(request);
+                                };
+                        return CompletableFuture.completedFuture(response.encode());
+                    } catch (Malformed malformed) {
+                        return CompletableFuture.failedFuture(malformed);
+                    }
+                });
+    }
+
+    @Test
+    void movesACommandToANewSessionOnlyIfNoAttemptCanHaveBeenApplied() throws IOException {
+        Iterator<ClientResponse> script =
+                List.of(EXPIRED, result(7), LOST, EXPIRED, result(8)).iterator();
+        List<RequestId> ids = new CopyOnWriteArrayList<>();
+        try (var _ =
+                        serve(
+                                first,
+                                request -> {
+                                    ids.add(Objects.requireNonNull(request.id()));
+                                    return script.next();
+                                });
+                var client = WordCounts.client(first).build()) {
+            assertThat(client.propose("a").join().orElseThrow()).isEqualTo(7);
+            assertThat(client.propose("b").join())
+                    .isEqualTo(new RaftOutcome.Unknown<>(FailureReason.SESSION_EXPIRED, "expired"));
+            assertThat(client.propose("c").join().orElseThrow()).isEqualTo(8);
+        }
+        assertThat(ids).extracting(RequestId::sequence).containsExactly(1L, 1L, 2L, 2L, 1L);
+        assertThat(ids.stream().map(RequestId::session).distinct()).hasSize(3);
+    }
+
+    @Test
+    void followsANewLeaderAndUsesAFollowerIfThatIsUnreachable() throws IOException {
+        String second = "127.0.0.1:" + FreePorts.free();
+        try (var _ = serve(first, _ -> result(1));
+                var client = WordCounts.client(first).build()) {
+            try (var _ = serve(second, _ -> result(2))) {
+                assertThat(client.query(WordCounts.COUNT, "").join()).isEqualTo(1);
+                route = new ClientResponse.Route(3, List.of(second, first));
+                Await.until(() -> client.query(WordCounts.COUNT, "").join() == 2);
+            }
+            assertThat(client.query(WordCounts.COUNT, "").join()).isEqualTo(1);
+        }
+    }
+}

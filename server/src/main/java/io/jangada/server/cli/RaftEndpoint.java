@@ -1,0 +1,222 @@
+package io.jangada.server.cli;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+
+import io.jangada.embedded.internal.TlsSource;
+import io.jangada.embedded.internal.remote.AdminRequest;
+import io.jangada.embedded.internal.remote.AdminRow;
+import io.jangada.embedded.internal.remote.ClientRequest;
+import io.jangada.server.config.StartupException;
+import io.jangada.server.log.ExceptionMessages;
+import io.jangada.server.peer.NettyPeerSockets;
+import io.jangada.transport.Address;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.internal.rpc.AdminCallService;
+import io.jangada.transport.internal.rpc.AdminCaller;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** The flags with which a command of {@code jangada raft} calls a member and prints its answer. */
+@SuppressWarnings("SystemOut")
+final class RaftEndpoint {
+    private static final int REPORT_TIMEOUT_SECONDS = 30;
+    private static final int CHANGE_TIMEOUT_SECONDS = 3600;
+
+    @Option(
+            names = "--endpoint",
+            paramLabel = "HOST:PORT",
+            defaultValue = "${env:JANGADA_RAFT_ENDPOINT}",
+            description = "Peer address of one member (default: JANGADA_RAFT_ENDPOINT).")
+    private @Nullable String endpoint;
+
+    @Option(
+            names = "--group",
+            paramLabel = "ID",
+            description = "The group, if the endpoint is a RaftHost.")
+    private @Nullable Long group;
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "NAME",
+            description = "Fail unless the cluster has this name (default: any).")
+    private String cluster = "";
+
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            defaultValue = "${env:JANGADA_RAFT_CACERT}",
+            description =
+                    "The members' CA certificate (PEM), which turns on TLS (default:"
+                            + " JANGADA_RAFT_CACERT).")
+    private @Nullable Path authority;
+
+    @Option(
+            names = "--cert",
+            paramLabel = "FILE",
+            defaultValue = "${env:JANGADA_RAFT_CERT}",
+            description =
+                    "Certificate (PEM) of an administrator or of the called member (default:"
+                            + " JANGADA_RAFT_CERT).")
+    private @Nullable Path certificate;
+
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            defaultValue = "${env:JANGADA_RAFT_KEY}",
+            description = "Private key (PEM) for --cert (default: JANGADA_RAFT_KEY).")
+    private @Nullable Path key;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "Longest wait (default: 30 for a report, 3600 for a change or a backup).")
+    private @Nullable Integer timeoutSeconds;
+
+    @Option(
+            names = {"-w", "--write-out"},
+            paramLabel = "FORMAT",
+            description = "Output format: simple or json (default: simple).")
+    private String format = "simple";
+
+    /** Runs a command and prints its rows. */
+    void run(AdminRequest.Kind kind, Object... arguments) throws StartupException {
+        try {
+            print(fetch(kind, arguments), /* asFields= */ kind == AdminRequest.Kind.STATUS);
+        } catch (IOException failure) {
+            throw refusal(failure);
+        }
+    }
+
+    List<AdminRow> fetch(AdminRequest.Kind kind, Object... arguments) throws IOException {
+        List<AdminRow> rows = new ArrayList<>();
+        call(
+                kind,
+                Stream.of(arguments).map(Object::toString).toList(),
+                row -> rows.add(AdminRow.decode(row)));
+        return rows;
+    }
+
+    static StartupException refusal(IOException failure) {
+        return new StartupException(
+                failure instanceof FileSystemException
+                        ? ExceptionMessages.describe(failure)
+                        : String.valueOf(failure.getMessage()));
+    }
+
+    void call(
+            AdminRequest.Kind kind, List<String> arguments, AdminCallService.ResponseSink responses)
+            throws IOException {
+        int seconds =
+                Objects.requireNonNullElse(
+                        timeoutSeconds,
+                        kind.onlyReports() ? REPORT_TIMEOUT_SECONDS : CHANGE_TIMEOUT_SECONDS);
+        checkFormat();
+        require(seconds > 0, "--timeout must be positive, was " + seconds);
+        require(group == null || group >= 0, "--group must be at least 0, was " + group);
+        require(
+                group != null
+                        || (kind != AdminRequest.Kind.MOVE
+                                && kind != AdminRequest.Kind.ADD_REPLICA),
+                "--group is required");
+        require(
+                group == null
+                        || (kind != AdminRequest.Kind.DRAIN && kind != AdminRequest.Kind.GROUPS),
+                "this command is for all groups of a host, so it takes no --group");
+        require(endpoint != null, "--endpoint is required: the HOST:PORT of a member's peer port");
+        PeerTls tls = loadTls();
+        Address address = Address.of((tls == null ? "http://" : "https://") + endpoint);
+        if (address == null) {
+            throw new IOException("--endpoint must be one HOST:PORT, was " + endpoint);
+        }
+        var request =
+                new AdminRequest(
+                        kind,
+                        cluster,
+                        Objects.requireNonNullElse(group, ClientRequest.NO_GROUP),
+                        arguments);
+        new AdminCaller(address, tls, Duration.ofSeconds(seconds), NettyPeerSockets::new)
+                .call(request.encode(), responses);
+    }
+
+    boolean hasGroup() {
+        return group != null;
+    }
+
+    boolean printsJson() {
+        return format.equals("json");
+    }
+
+    void checkFormat() throws IOException {
+        require(
+                format.equals("simple") || printsJson(),
+                "-w " + format + " is not one of simple, json");
+    }
+
+    private @Nullable PeerTls loadTls() throws IOException {
+        if (authority != null && certificate != null && key != null) {
+            return TlsSource.ofPem(authority, certificate, key).load();
+        }
+        require(
+                authority == null && certificate == null && key == null,
+                "TLS needs all of --cacert, --cert and --key");
+        return null;
+    }
+
+    private static void require(boolean holds, String message) throws IOException {
+        if (!holds) {
+            throw new IOException(message);
+        }
+    }
+
+    /** Prints a table, or with {@code asFields} one line for each column. */
+    void print(List<AdminRow> rows, boolean asFields) {
+        if (printsJson()) {
+            JsonArray objects = new JsonArray();
+            for (AdminRow row : rows) {
+                JsonObject object = new JsonObject();
+                row.cells().forEach(object::addProperty);
+                objects.add(object);
+            }
+            System.out.println(objects);
+            return;
+        }
+        List<List<String>> lines = new ArrayList<>();
+        if (asFields) {
+            rows.forEach(
+                    row -> row.cells().forEach((name, value) -> lines.add(List.of(name, value))));
+        } else if (!rows.isEmpty()) {
+            lines.add(List.copyOf(rows.getFirst().cells().keySet()));
+            rows.forEach(row -> lines.add(List.copyOf(row.cells().values())));
+        }
+        printAligned(lines);
+    }
+
+    private static void printAligned(List<List<String>> lines) {
+        int[] widths = new int[lines.stream().mapToInt(List::size).max().orElse(0)];
+        for (List<String> line : lines) {
+            for (int i = 0; i < line.size(); i++) {
+                widths[i] = Math.max(widths[i], line.get(i).length());
+            }
+        }
+        for (List<String> line : lines) {
+            StringBuilder text = new StringBuilder();
+            for (int i = 0; i < line.size(); i++) {
+                String cell = line.get(i).isEmpty() ? "-" : line.get(i);
+                text.append(cell).repeat(' ', widths[i] + 2 - cell.length());
+            }
+            System.out.println(text.toString().stripTrailing());
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.jangada.transport.internal.rpc;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.jangada.raft.Bytes;
+import io.jangada.transport.internal.codec.BytesMarshaller;
+import io.jangada.transport.internal.connection.PeerService;
+import io.jangada.transport.internal.handshake.RateLimitedLog;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.security.cert.X509Certificate;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Serves administrators on the peer port. Each call has a thread of its own, since that port's
+ * calls arrive on the Raft thread. No request is read before its caller is authorized.
+ */
+public final class AdminCallService {
+    static final int CALLS_MAX = 8;
+    private static final String SERVICE = "jangada.raft.v1.Admin";
+    static final MethodDescriptor<Bytes, Bytes> METHOD =
+            MethodDescriptor.newBuilder(BytesMarshaller.INSTANCE, BytesMarshaller.INSTANCE)
+                    .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
+                    .setFullMethodName(SERVICE + "/Call")
+                    .build();
+
+    private static final long STALL_SECONDS = 60;
+
+    /** Both methods may block. The caller receives the message of an exception. */
+    public interface Handler {
+        /** Throws unless the caller is an administrator. */
+        void authorize(@Nullable X509Certificate caller) throws IOException;
+
+        /** The thread is interrupted if the caller goes away. */
+        void handle(Bytes request, ResponseSink responses) throws IOException, InterruptedException;
+    }
+
+    /** Takes the responses of one call, and blocks while their reader is behind. */
+    public interface ResponseSink {
+        void accept(Bytes response) throws IOException;
+    }
+
+    private final Handler handler;
+    private final Semaphore freeCalls = new Semaphore(CALLS_MAX);
+
+    private AdminCallService(Handler handler) {
+        this.handler = handler;
+    }
+
+    public static ServerServiceDefinition of(Handler handler) {
+        AdminCallService service = new AdminCallService(handler);
+        return ServerServiceDefinition.builder(SERVICE)
+                .addMethod(METHOD, (call, headers) -> service.start(call))
+                .build();
+    }
+
+    private ServerCall.Listener<Bytes> start(ServerCall<Bytes, Bytes> call) {
+        if (!freeCalls.tryAcquire()) {
+            call.close(
+                    Status.RESOURCE_EXHAUSTED.withDescription(
+                            CALLS_MAX + " administrative commands are running; try again later"),
+                    new Metadata());
+            return new ServerCall.Listener<>() {};
+        }
+        InboundCall inbound = new InboundCall(call);
+        inbound.thread.start();
+        return inbound;
+    }
+
+    private final class InboundCall extends ServerCall.Listener<Bytes> {
+        private final ServerCall<Bytes, Bytes> call;
+        private final CompletableFuture<Bytes> request = new CompletableFuture<>();
+        private final Semaphore ready = new Semaphore(0);
+        private final Thread thread =
+                Thread.ofPlatform().name("jangada-admin").daemon().unstarted(this::run);
+
+        InboundCall(ServerCall<Bytes, Bytes> call) {
+            this.call = call;
+        }
+
+        private void run() {
+            Status status = Status.PERMISSION_DENIED;
+            try {
+                handler.authorize(PeerService.peerCertificate(call));
+                status = Status.ABORTED;
+                call.request(1);
+                call.sendHeaders(new Metadata());
+                handler.handle(request.get(STALL_SECONDS, TimeUnit.SECONDS), this::send);
+                status = Status.OK;
+            } catch (IOException
+                    | InterruptedException
+                    | ExecutionException
+                    | TimeoutException
+                    | RuntimeException failure) {
+                status =
+                        status.withDescription(
+                                RateLimitedLog.sanitize(
+                                        Objects.requireNonNullElse(
+                                                failure.getMessage(), failure.toString())));
+            } finally {
+                freeCalls.release();
+                if (!call.isCancelled()) {
+                    call.close(status, new Metadata());
+                }
+            }
+        }
+
+        private void send(Bytes response) throws IOException {
+            try {
+                while (!call.isReady()) {
+                    if (call.isCancelled() || !ready.tryAcquire(STALL_SECONDS, TimeUnit.SECONDS)) {
+                        throw new IOException("the caller has stopped reading");
+                    }
+                }
+            } catch (InterruptedException cancelled) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("the caller has gone away");
+            }
+            call.sendMessage(response);
+        }
+
+        @Override
+        public void onMessage(Bytes message) {
+            request.complete(message);
+        }
+
+        @Override
+        public void onReady() {
+            ready.release();
+        }
+
+        @Override
+        public void onCancel() {
+            thread.interrupt();
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.jangada.transport.internal.rpc;
+
+import io.grpc.Status;
+import io.jangada.transport.Address;
+import io.jangada.transport.internal.handshake.RateLimitedLog;
+import io.jangada.transport.internal.socket.HostResolver;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.util.Objects;
+
+/** A call that has ended without its response. */
+public final class CallFailure extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private final Status.Code code;
+    private final boolean mayHaveRun;
+
+    CallFailure(Address address, Status status, boolean refused) {
+        super(RateLimitedLog.sanitize(address + ": " + describe(address, status)));
+        this.code = status.getCode();
+        this.mayHaveRun =
+                !refused
+                        && code != Status.Code.UNIMPLEMENTED
+                        && !(status.getCause() instanceof ConnectException)
+                        && !HostResolver.isUnknownHost(status);
+    }
+
+    private static String describe(Address address, Status status) {
+        if (HostResolver.isUnknownHost(status)) {
+            return HostResolver.describeUnknownHost(address);
+        }
+        Throwable cause = status.getCause();
+        String text =
+                cause == null
+                        ? Objects.requireNonNullElse(
+                                status.getDescription(), status.getCode().name())
+                        : rootMessage(cause);
+        return switch (status.getCode()) {
+            case DEADLINE_EXCEEDED -> "no response in time";
+            case UNIMPLEMENTED ->
+                    "this port does not serve the request; a RaftClient needs the client port, and"
+                        + " \"jangada raft\" the peer port, of a current release of the library";
+            case UNAVAILABLE ->
+                    cause instanceof ConnectException
+                            ? text
+                            : text + " (if this lasts, check the TLS settings of both sides)";
+            default -> text;
+        };
+    }
+
+    static String rootMessage(Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return Objects.requireNonNullElse(root.getMessage(), root.toString());
+    }
+
+    public Status.Code code() {
+        return code;
+    }
+
+    /** Returns false only if the server's handler has certainly not seen the request. */
+    public boolean mayHaveRun() {
+        return mayHaveRun;
+    }
+}

@@ -1,0 +1,68 @@
+package io.jangada.transport.internal.rpc;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.jangada.raft.Bytes;
+import io.jangada.transport.internal.codec.BytesMarshaller;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A client's request or its response, as a stream of small gRPC messages. gRPC buffers a whole
+ * message before it tells the service, so only small ones let the port count the bytes as they
+ * arrive.
+ */
+public final class ChunkedMessage {
+    /** The largest command, argument or result. */
+    public static final int PAYLOAD_BYTES_MAX = 4 << 20;
+
+    static final int BYTES_MAX = PAYLOAD_BYTES_MAX + 1024;
+    static final int CHUNK_BYTES = 8 << 10;
+    static final String SERVICE = "jangada.raft.v1.Client";
+    static final MethodDescriptor<Bytes, Bytes> METHOD =
+            MethodDescriptor.newBuilder(BytesMarshaller.INSTANCE, BytesMarshaller.INSTANCE)
+                    .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                    .setFullMethodName(SERVICE + "/Call")
+                    .build();
+
+    /** The trailer of a call that the port has refused before the handler saw it. */
+    static final Metadata.Key<String> NOT_RUN =
+            Metadata.Key.of("jangada-not-run", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final List<Bytes> chunks = new ArrayList<>();
+    private int size;
+
+    ChunkedMessage() {}
+
+    static void split(Bytes message, Consumer<Bytes> sink) {
+        for (int at = 0; at < message.size(); at += CHUNK_BYTES) {
+            sink.accept(message.slice(at, Math.min(message.size(), at + CHUNK_BYTES)));
+        }
+    }
+
+    /** Returns false if the message gets too large, or continues after a short chunk. */
+    boolean add(Bytes chunk) {
+        if (size != chunks.size() * CHUNK_BYTES || chunk.size() > BYTES_MAX - size) {
+            return false;
+        }
+        chunks.add(chunk);
+        size += chunk.size();
+        return true;
+    }
+
+    /** Returns the whole message, and drops the chunks. */
+    Bytes take() {
+        ByteBuffer whole = ByteBuffer.allocate(size);
+        chunks.forEach(chunk -> chunk.writeTo(whole));
+        clear();
+        return Bytes.owned(whole.array());
+    }
+
+    void clear() {
+        chunks.clear();
+        size = 0;
+    }
+}

@@ -1,0 +1,112 @@
+package io.jangada.transport.internal.rpc;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.jangada.raft.Bytes;
+import io.jangada.transport.Address;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.internal.socket.ClientSockets;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A client's connections to client ports. Its {@link #loop} owns the state and completes the calls.
+ */
+public final class ClientChannels implements AutoCloseable {
+    private static final int CHANNELS_MAX = 1024;
+
+    /**
+     * How long a failed channel keeps failing calls at once. Its successor looks the host up again.
+     */
+    private static final long RECONNECT_MILLIS = 100;
+
+    private final ClientSockets sockets = new ClientSockets();
+    private final LinkedHashMap<Address, ManagedChannel> channels =
+            new LinkedHashMap<>(16, 0.75f, true);
+    private final @Nullable PeerTls tls;
+
+    public ClientChannels(@Nullable PeerTls tls) {
+        this.tls = tls;
+    }
+
+    public ScheduledExecutorService loop() {
+        return sockets.loop();
+    }
+
+    /** Sends a request. The future fails with a {@link CallFailure}. */
+    public CompletableFuture<Bytes> call(Address address, Bytes request, Duration timeout) {
+        ManagedChannel channel =
+                channels.computeIfAbsent(address, absent -> sockets.connect(absent, tls));
+        if (channels.size() > CHANNELS_MAX) {
+            channels.pollFirstEntry().getValue().shutdown();
+        }
+        ClientCall<Bytes, Bytes> call =
+                channel.newCall(
+                        ChunkedMessage.METHOD,
+                        CallOptions.DEFAULT
+                                .withMaxInboundMessageSize(ChunkedMessage.CHUNK_BYTES)
+                                .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
+        CompletableFuture<Bytes> result = new CompletableFuture<>();
+        call.start(
+                new ClientCall.Listener<>() {
+                    private final ChunkedMessage response = new ChunkedMessage();
+
+                    @Override
+                    public void onMessage(Bytes chunk) {
+                        if (!response.add(chunk)) {
+                            throw new IllegalStateException(
+                                    "the response is malformed or too large");
+                        }
+                    }
+
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        if (status.isOk()) {
+                            result.complete(response.take());
+                        } else {
+                            result.completeExceptionally(
+                                    new CallFailure(
+                                            address,
+                                            status,
+                                            trailers.containsKey(ChunkedMessage.NOT_RUN)));
+                        }
+                    }
+                },
+                new Metadata());
+        call.request(Integer.MAX_VALUE);
+        ChunkedMessage.split(request, call::sendMessage);
+        call.halfClose();
+        return result.whenCompleteAsync(
+                (response, failure) -> {
+                    if (failure instanceof CallFailure failed
+                            && failed.code() == Status.Code.UNAVAILABLE) {
+                        var unused =
+                                loop().schedule(
+                                                () -> retire(address, channel),
+                                                RECONNECT_MILLIS,
+                                                TimeUnit.MILLISECONDS);
+                    }
+                },
+                loop());
+    }
+
+    private void retire(Address address, ManagedChannel channel) {
+        channels.remove(address, channel);
+        channel.shutdown();
+    }
+
+    /** Any thread but the loop may call this. */
+    @Override
+    public void close() {
+        sockets.close();
+    }
+}
