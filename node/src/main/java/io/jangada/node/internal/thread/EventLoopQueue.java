@@ -16,8 +16,11 @@ import java.util.concurrent.TimeUnit;
  * its end. {@link EventLoopPart} explains why a busy loop continues through its timer.
  */
 final class EventLoopQueue extends RunQueue {
-    /** A longer pass would delay the first group's messages, and the reading of heartbeats. */
-    private static final long PASS_NANOS_MAX = 2_000_000;
+    /**
+     * Bounds the delay of heartbeats. It spans several time slices, or a busy machine would lose
+     * the batching.
+     */
+    private static final long PASS_NANOS_MAX = 20_000_000;
 
     private final ScheduledExecutorService loop;
     private final List<WorkerPool> downstream;

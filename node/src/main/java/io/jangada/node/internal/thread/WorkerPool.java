@@ -58,13 +58,17 @@ final class WorkerPool extends RunQueue {
         this.parallelism = parallelism;
         this.threadsMax = parallelism + replacementsMax;
         this.workers = new ArrayList<>(threadsMax);
-        this.check = timers.newDeadline(this::replaceStuckWorkers);
+        this.check = timers.newDeadline(() -> LockSupport.unpark(replaceStuckWorkers()));
     }
 
     @Override
-    synchronized void submit(ScheduledPart part) {
-        add(part);
-        dispatch(holds == 0);
+    void submit(ScheduledPart part) {
+        Thread chosen;
+        synchronized (this) {
+            add(part);
+            chosen = dispatch(holds == 0);
+        }
+        LockSupport.unpark(chosen);
     }
 
     /** Wakes no worker until {@link #release}, or until the next check if the caller blocks. */
@@ -72,48 +76,56 @@ final class WorkerPool extends RunQueue {
         holds++;
     }
 
-    synchronized void release() {
-        holds--;
-        dispatch(true);
+    void release() {
+        Thread chosen;
+        synchronized (this) {
+            holds--;
+            chosen = dispatch(true);
+        }
+        LockSupport.unpark(chosen);
     }
 
-    /** Wakes one worker, which wakes the next if it leaves parts in the queue. */
-    private void dispatch(boolean mayWake) {
+    /**
+     * Chooses one worker, which wakes the next if it leaves parts in the queue. The caller unparks
+     * it outside the lock, for which the worker would otherwise wait at once.
+     */
+    private @Nullable Thread dispatch(boolean mayWake) {
         if (closed || size() == 0 || searching > 0) {
-            return;
+            return null;
         }
         try {
-            if (!mayWake || active >= parallelism || !wakeWorker()) {
-                check.fireWithin(CHECK_NANOS);
+            Worker worker = mayWake && active < parallelism ? findWorker() : null;
+            if (worker != null) {
+                setState(worker, State.SEARCHING);
+                return worker.thread;
             }
+            check.fireWithin(CHECK_NANOS);
         } catch (OutOfMemoryError ignored) {
             // The part stays queued, and the next wake-up of any part tries again.
         }
+        return null;
     }
 
     /** Prefers the oldest workers, so that surplus ones stay idle. */
-    private boolean wakeWorker() {
+    private @Nullable Worker findWorker() {
         for (Worker worker : workers) {
             if (worker.state == State.PARKED) {
-                setState(worker, State.SEARCHING);
-                LockSupport.unpark(worker.thread);
-                return true;
+                return worker;
             }
         }
-        return workers.size() < threadsMax && startWorker();
+        return workers.size() < threadsMax ? startWorker() : null;
     }
 
-    private boolean startWorker() {
+    private @Nullable Worker startWorker() {
         Worker worker = new Worker();
         worker.thread.setContextClassLoader(classLoader);
         try {
             worker.thread.start();
         } catch (OutOfMemoryError noMoreThreads) {
-            return false;
+            return null;
         }
         workers.add(worker);
-        setState(worker, State.SEARCHING);
-        return true;
+        return worker;
     }
 
     private void setState(Worker worker, State next) {
@@ -128,7 +140,7 @@ final class WorkerPool extends RunQueue {
         active += state == State.SEARCHING || state == State.IN_TURN ? change : 0;
     }
 
-    private synchronized void replaceStuckWorkers() {
+    private synchronized @Nullable Thread replaceStuckWorkers() {
         for (int i = 0; i < workers.size(); i++) {
             Worker worker = workers.get(i);
             if (worker.state == State.IN_TURN) {
@@ -138,19 +150,24 @@ final class WorkerPool extends RunQueue {
                 }
             }
         }
-        dispatch(true);
+        return dispatch(true);
     }
 
     private void work(Worker self) {
         ScheduledPart part = null;
         do {
-            part = exchange(self, part != null && part.run() ? part : null);
+            ScheduledPart busy = part != null && part.run() ? part : null;
+            Thread chosen;
+            synchronized (this) {
+                part = exchange(self, busy);
+                chosen = dispatch(true);
+            }
+            LockSupport.unpark(chosen);
         } while (part != null || park(self));
     }
 
     /** Puts a part that is still busy behind the others, and takes the first. */
-    private synchronized @Nullable ScheduledPart exchange(
-            Worker self, @Nullable ScheduledPart busy) {
+    private @Nullable ScheduledPart exchange(Worker self, @Nullable ScheduledPart busy) {
         if (self.state == State.PARKED) {
             return null;
         }
@@ -164,7 +181,6 @@ final class WorkerPool extends RunQueue {
         } else {
             setState(self, State.IN_TURN);
         }
-        dispatch(true);
         return next;
     }
 
