@@ -166,18 +166,21 @@ public record BootExchange(
             } else if (changed) {
                 LOG.log(
                         Level.ERROR,
-                        ("member %s refuses this member's data directory: %s. This member neither"
-                                        + " votes nor serves clients; %s")
-                                .formatted(
-                                        by,
-                                        RefusalAdvice.evidence(refused.cause()),
-                                        wording.apply(RefusalAdvice.readmit(self.toString()))));
+                        wording.apply(
+                                ("member %s refuses this member's data directory: %s. This member"
+                                                + " neither votes nor serves clients; %s")
+                                        .formatted(
+                                                by,
+                                                RefusalAdvice.evidence(refused.cause()),
+                                                RefusalAdvice.readmit(self.toString()))));
             }
         } else if (changed) {
             LOG.log(
                     Level.INFO,
-                    "this member was re-admitted, and votes again once its log has reached index "
-                            + guard.catchUpPosition().index());
+                    wording.apply(
+                            "this member was re-admitted, and votes again once its log has reached"
+                                    + " index "
+                                    + guard.catchUpPosition().index()));
         }
     }
 

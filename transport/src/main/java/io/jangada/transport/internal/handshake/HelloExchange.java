@@ -72,8 +72,9 @@ public final class HelloExchange {
             PeerDirectory peers,
             Incarnations incarnations,
             @Nullable BootGuard bootGuard) {
-        this.boots = new BootExchange(settings.self(), bootGuard, this::reword);
-        this.founding = new FoundingExchange(bootGuard, peers, this::reword);
+        UnaryOperator<String> logLine = line -> peers.logPrefix() + reword(line);
+        this.boots = new BootExchange(settings.self(), bootGuard, logLine);
+        this.founding = new FoundingExchange(bootGuard, peers, logLine);
         this.settings = settings;
         this.peers = peers;
         this.incarnations = incarnations;

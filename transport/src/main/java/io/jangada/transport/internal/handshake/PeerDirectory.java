@@ -296,4 +296,9 @@ public final class PeerDirectory {
     public @Nullable Members committed() {
         return view.members;
     }
+
+    /** What names the member's group at the start of a log line; empty outside a host. */
+    String logPrefix() {
+        return warnings.prefix();
+    }
 }

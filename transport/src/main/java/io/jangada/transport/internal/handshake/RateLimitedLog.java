@@ -83,6 +83,10 @@ public final class RateLimitedLog {
         return true;
     }
 
+    String prefix() {
+        return prefix;
+    }
+
     public void warn(String line) {
         warn(null, line);
     }
