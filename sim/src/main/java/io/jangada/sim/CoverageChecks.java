@@ -7,6 +7,7 @@ import io.jangada.sim.load.database.DatabaseLoad;
 import io.jangada.sim.seed.Family;
 import io.jangada.sim.seed.WorkloadKind;
 import io.jangada.sim.world.DurableCase;
+import io.jangada.sim.world.HostCase;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -60,7 +61,10 @@ final class CoverageChecks {
             return 0;
         }
         String kind = workload.durableCases().isEmpty() ? workload.word() : "durable";
-        int seedsMin = workload == WorkloadKind.DATABASE ? SEEDS_TO_PUBLISH : SEEDS_TO_REACH_CASES;
+        int seedsMin =
+                workload == WorkloadKind.DATABASE || workload == WorkloadKind.HOSTS
+                        ? SEEDS_TO_PUBLISH
+                        : SEEDS_TO_REACH_CASES;
         List<String> unreached = statistics.unreached(all);
         printReached(kind + " cases", all, unreached);
         if (family == Family.MIX && statistics.runs() >= seedsMin && !unreached.isEmpty()) {
@@ -76,6 +80,7 @@ final class CoverageChecks {
     private static List<String> casesOf(WorkloadKind workload) {
         return switch (workload) {
             case DATABASE -> DatabaseLoad.cases();
+            case HOSTS -> HostCase.labels();
             case CONSISTENCY ->
                     Stream.of(ConsistencyCase.values())
                             .filter(ConsistencyCase::isCommon)

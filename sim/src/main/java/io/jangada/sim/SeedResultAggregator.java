@@ -60,10 +60,8 @@ final class SeedResultAggregator {
         for (SimCommand.SeedResult due = outOfOrder.remove(nextSeed);
                 due != null;
                 due = outOfOrder.remove(nextSeed)) {
-            statistics.add(due.run(), due.nanos());
-            if (due.databaseRun() != null) {
-                statistics.addDatabaseCases(due.databaseRun());
-            }
+            statistics.add(due.runs().getFirst(), due.nanos());
+            due.runs().stream().skip(1).forEach(statistics::addCases);
             nextSeed++;
         }
         if (System.nanoTime() - lastCheckpointNanos > CHECKPOINT_INTERVAL_NANOS) {

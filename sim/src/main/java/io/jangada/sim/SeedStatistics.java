@@ -4,6 +4,7 @@ import com.google.gson.annotations.SerializedName;
 
 import io.jangada.sim.load.database.DatabaseLoad;
 import io.jangada.sim.world.Distinct;
+import io.jangada.sim.world.HostCase;
 import io.jangada.sim.world.World;
 
 import java.util.ArrayList;
@@ -55,9 +56,11 @@ final class SeedStatistics {
         acknowledged.add(run.acknowledged());
     }
 
-    /** Adds the coverage of a seed's second run. All other figures are those of its first run. */
-    void addDatabaseCases(World.Run run) {
-        for (String counter : DatabaseLoad.cases()) {
+    /** Adds the cases of a seed's later run. All other figures are those of its first run. */
+    void addCases(World.Run run) {
+        List<String> cases = new ArrayList<>(DatabaseLoad.cases());
+        cases.addAll(HostCase.labels());
+        for (String counter : cases) {
             long times = run.coverage().of(counter);
             if (times > 0) {
                 addCount(counter, times);

@@ -120,9 +120,11 @@ final class SimCommand implements Callable<Integer> {
                         + " its state on disk), durable-database or durable-sessions (database or"
                         + " sessions with the store on a storage engine), shortcuts (key-value, at"
                         + " times with one member that lacks fast failover), repair (key-value"
-                        + " while the logs of all members are damaged), or consistency (members"
-                        + " compare their stores, some of which diverge). By default each seed of"
-                        + " the mix runs the first two, and the other families run key-value.")
+                        + " while the logs of all members are damaged), consistency (members"
+                        + " compare their stores, some of which diverge), or hosts (three groups"
+                        + " share each machine and its log). By default each seed of the mix runs"
+                        + " the first two, every seventh of a series also hosts, and the other"
+                        + " families run key-value.")
     @Nullable String workload;
 
     @Option(
@@ -348,18 +350,14 @@ final class SimCommand implements Callable<Integer> {
                 new ParallelTasks<>(n -> run(chosen, n), aggregator.nextSeed(), last, threads)) {
             while (aggregator.nextSeed() <= last && System.nanoTime() < end) {
                 SeedResult done = workers.next();
-                List<RunPlan> plans = chosen.plans(done.scene().seed());
-                if (done.run().violation() != null) {
+                List<RunPlan> plans = chosen.plansInSeries(done.scene().seed());
+                World.Run latest = done.runs().getLast();
+                if (latest.violation() != null) {
                     checkpoint.delete();
-                    RunPlan first = plans.getFirst();
-                    return reportFailure(done.scene(), first, done.run(), done.run().violation());
+                    RunPlan plan = plans.get(done.runs().size() - 1);
+                    return reportFailure(done.scene(), plan, latest, latest.violation());
                 }
-                World.Run second = done.databaseRun();
-                if (second != null && second.violation() != null) {
-                    checkpoint.delete();
-                    return reportFailure(done.scene(), plans.getLast(), second, second.violation());
-                }
-                String missed = MinimumActivity.shortfall(done.run());
+                String missed = MinimumActivity.shortfall(done.runs().getFirst());
                 if (missed != null) {
                     checkpoint.delete();
                     return Main.fail(missed);
@@ -378,6 +376,9 @@ final class SimCommand implements Callable<Integer> {
             exit =
                     CoverageChecks.checkCases(
                             statistics, chosen.family(), chosen.workloads().getLast());
+        }
+        if (exit == 0 && chosen.samplesHosts()) {
+            exit = CoverageChecks.checkCases(statistics, chosen.family(), WorkloadKind.HOSTS);
         }
         if (write && exit == 0) {
             Path root = Main.root().toAbsolutePath();
@@ -417,20 +418,22 @@ final class SimCommand implements Callable<Integer> {
     /**
      * The outcome of one seed.
      *
-     * @param run the run of its first workload, which took {@code nanos}
-     * @param databaseRun the run of the database workload, if that came second
+     * @param runs one for each of its plans, up to the first that failed
+     * @param nanos how long the first run took
      */
-    record SeedResult(Scene scene, World.Run run, long nanos, World.@Nullable Run databaseRun) {}
+    record SeedResult(Scene scene, List<World.Run> runs, long nanos) {}
 
     private SeedResult run(SeedSelection chosen, long number) {
         long started = System.nanoTime();
         Scene scene = Draw.scene(chosen.family(), number, lengthNanos());
-        List<RunPlan> plans = chosen.plans(number);
-        World.Run first = plans.getFirst().world(scene).run();
+        List<RunPlan> plans = chosen.plansInSeries(number);
+        List<World.Run> runs = new ArrayList<>();
+        runs.add(plans.getFirst().world(scene).run());
         long nanos = System.nanoTime() - started;
-        return plans.size() == 1 || first.violation() != null
-                ? new SeedResult(scene, first, nanos, null)
-                : new SeedResult(scene, first, nanos, plans.getLast().world(scene).run());
+        while (runs.size() < plans.size() && runs.getLast().violation() == null) {
+            runs.add(plans.get(runs.size()).world(scene).run());
+        }
+        return new SeedResult(scene, runs, nanos);
     }
 
     private long seedCount() {

@@ -37,7 +37,7 @@ final class SeedResultAggregatorTest {
     static void run() {
         for (long seed = 3; seed < 9; seed++) {
             Scene scene = Draw.scene(Family.CRASH, seed, SHORT);
-            done.add(new SimCommand.SeedResult(scene, scene.world().run(), 1_000 * seed, null));
+            done.add(new SimCommand.SeedResult(scene, List.of(scene.world().run()), 1_000 * seed));
         }
     }
 

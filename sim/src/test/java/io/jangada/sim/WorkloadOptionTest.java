@@ -76,7 +76,7 @@ final class WorkloadOptionTest {
         }
         assertThat(CoverageChecks.checkCases(sums, Family.MIX, WorkloadKind.DATABASE)).isOne();
         DatabaseLoad.cases().forEach(coverage::count);
-        sums.addDatabaseCases(run);
+        sums.addCases(run);
         assertThat(CoverageChecks.checkCases(sums, Family.MIX, WorkloadKind.DATABASE)).isZero();
     }
 }

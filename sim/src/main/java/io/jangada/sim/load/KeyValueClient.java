@@ -80,7 +80,9 @@ final class KeyValueClient {
         cluster.after(
                 pause,
                 () -> {
-                    if (!load.isStopped()) {
+                    if (load.isResting(cluster.now())) {
+                        scheduleNext();
+                    } else if (!load.isStopped()) {
                         Request request = nextRequest();
                         inFlight = ClientOperation.unknown(number, request, cluster.now());
                         new RetriedRequest(request, cluster.now()).attempt();

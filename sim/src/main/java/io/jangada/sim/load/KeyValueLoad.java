@@ -115,6 +115,11 @@ public class KeyValueLoad extends ClientLoad implements StoreWorkload<Result> {
         return clients.stream().allMatch(KeyValueClient::isIdle);
     }
 
+    /** Whether the clients begin no request at this time. */
+    boolean isResting(long now) {
+        return false;
+    }
+
     void record(ClientOperation operation) {
         operations.add(operation);
         if (operation.response() != null && operation.response().changed(operation.request())) {

@@ -21,10 +21,16 @@ public record SeedSelection(
         @Nullable WorkloadKind workload,
         Profile profile,
         @Nullable Variant variant) {
+    /** Coprime with the period of the mix, so that hosts meet each of its families. */
+    private static final int SEEDS_PER_HOSTS_RUN = 7;
+
     /**
      * @throws IllegalArgumentException if the variant does not go with the rest
      */
     public SeedSelection {
+        if (workload == WorkloadKind.HOSTS && profile != Profile.SHIPPED) {
+            throw new IllegalArgumentException("the workload hosts requires the profile shipped");
+        }
         if (variant != null && !hasVariants(workload, profile)) {
             throw new IllegalArgumentException(
                     "--variant requires the profile shipped, and the workload key-value or"
@@ -85,6 +91,20 @@ public record SeedSelection(
         return workloads().stream()
                 .map(kind -> new RunPlan(kind, profile, variantOf(seed)))
                 .toList();
+    }
+
+    /** Whether a series of seeds runs some of them on whole hosts too. */
+    public boolean samplesHosts() {
+        return equals(of(Family.MIX));
+    }
+
+    /** The {@link #plans} of a seed in a series, and then its run on whole hosts, if it has one. */
+    public List<RunPlan> plansInSeries(long seed) {
+        List<RunPlan> plans = new ArrayList<>(plans(seed));
+        if (samplesHosts() && seed % SEEDS_PER_HOSTS_RUN == 0) {
+            plans.add(new RunPlan(WorkloadKind.HOSTS, profile, null));
+        }
+        return plans;
     }
 
     private @Nullable Variant variantOf(long seed) {

@@ -47,7 +47,9 @@ public enum WorkloadKind {
      */
     REPAIR,
     /** {@link ConsistencyLoad}, during a rolling upgrade if the seed is a multiple of 3. */
-    CONSISTENCY;
+    CONSISTENCY,
+    /** {@link #KEY_VALUE} in several groups that share their hosts; see {@link HostsWorkload}. */
+    HOSTS;
 
     /** A run of {@code scene} with this workload, not yet started. */
     public World<Result> world(Scene scene) {
@@ -79,10 +81,11 @@ public enum WorkloadKind {
                     case DURABLE_SESSIONS ->
                             SessionLoad.durableDatabaseWorld(
                                     seed, chunked, faults, sessionClients(scene));
+                    case HOSTS -> HostsWorkload.world(scene);
                     case CONSISTENCY -> ConsistencyLoad.world(seed, chunked, faults);
                 };
         return switch (this) {
-            case KEY_VALUE, DATABASE -> world;
+            case KEY_VALUE, DATABASE, HOSTS -> world;
             case ROLLING_UPGRADE -> world.withRollingUpgrade();
             case DISK_ROLLBACK -> world.withDiskRollbacks();
             case SHORTCUTS -> world.withShortcuts();
@@ -134,7 +137,7 @@ public enum WorkloadKind {
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException(
-                                "no such workload: %s; use key-value, database, rolling-upgrade, disk-rollback, sessions, durable, durable-database, durable-sessions, shortcuts, repair or consistency"
+                                "no such workload: %s; use key-value, database, rolling-upgrade, disk-rollback, sessions, durable, durable-database, durable-sessions, shortcuts, repair, consistency or hosts"
                                         .formatted(word)));
     }
 

@@ -2,6 +2,7 @@ package io.jangada.sim.world;
 
 import io.jangada.sim.internal.cluster.BootHandshakes;
 import io.jangada.sim.internal.cluster.Extension;
+import io.jangada.sim.internal.cluster.HostedGroups;
 import io.jangada.sim.internal.cluster.Release;
 import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.extension.DurableMachines;
@@ -13,6 +14,7 @@ import io.jangada.sim.internal.extension.VersionAdvertisements;
 import org.jspecify.annotations.Nullable;
 
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -61,6 +63,15 @@ public final class Features<R> {
     /** Lets clients make lease reads throughout. Otherwise only one seed of three does. */
     public void alwaysUseLeases() {
         alwaysUsesLeases = true;
+    }
+
+    /** Runs {@code others} as further groups on this world's machines. Configure them before. */
+    public void shareHosts(HostedGroups hosts, List<World<R>> others) {
+        hosts.add(world);
+        for (World<R> other : others) {
+            hosts.add(other.state());
+            other.features().install();
+        }
     }
 
     SessionTableCheck checkSessions() {

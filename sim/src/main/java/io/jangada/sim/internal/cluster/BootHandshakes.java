@@ -6,6 +6,7 @@ import io.jangada.node.boot.BootClaim;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.FoundingGuard;
 import io.jangada.node.boot.Ruling;
+import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.disk.SimDisk;
@@ -104,13 +105,13 @@ public final class BootHandshakes implements Extension {
                 Identity.expected(own.clusterId(), host.id, incarnation, own.initialCluster()));
     }
 
-    private BootGuard open(SimDisk disk, Identity identity) throws IOException {
+    private BootGuard open(Disk disk, Identity identity) throws IOException {
         return BootGuard.open(disk, identity, choice::bits, world::now);
     }
 
     @Override
     public void onBoot(SimHost<?> host, Identity identity) throws IOException {
-        host.bootGuard = host.release == Release.OLD ? null : open(host.disk, identity);
+        host.bootGuard = host.release == Release.OLD ? null : open(host.memberDisk(), identity);
         if (host.bootGuard != null) {
             boots.put(host.number, new Boot(host.bootGuard, identity));
         }
@@ -179,6 +180,12 @@ public final class BootHandshakes implements Extension {
             return false;
         }
         return inbound == null ? link.open : inbound.isMutual();
+    }
+
+    /** Closes the connections in both directions. */
+    void disconnect(SimHost<?> one, SimHost<?> other) {
+        close(links[one.number][other.number]);
+        close(links[other.number][one.number]);
     }
 
     private static void close(Link link) {

@@ -46,8 +46,14 @@ final class CrashRecoveryCheck {
             return;
         }
         nextCheckAt = world.now() + choice.between(0, intervalMaxNanos);
+        checkWorstPowerCut(host);
+    }
+
+    void checkWorstPowerCut(SimHost<?> host) {
         world.count("worst cut of power looked at");
-        switch (host.open(host.disk.worst())) {
+        switch (host.shared == null
+                ? host.open(host.disk.worst())
+                : host.shared.openAfterWorstPowerCut(host)) {
             case Opening.Recovered recovered ->
                     world.oracle()
                             .checkHypotheticalRecovery(

@@ -41,6 +41,9 @@ public interface Extension {
     /** Called when a partition cuts the link in this direction. */
     default void onCut(SimHost<?> from, SimHost<?> to) {}
 
+    /** Called when the network loses a frame of a connection that was not reset. */
+    default void onDropped(SimHost<?> from, SimHost<?> to) {}
+
     /** Called when {@code to} has accepted the boot of {@code from}. */
     default void onConnected(SimHost<?> from, SimHost<?> to) {}
 

@@ -58,6 +58,9 @@ final class FaultInjector<R> {
             world.count("overlapped " + fault.getClass().getSimpleName());
         }
         busyUntil = Math.max(busyUntil, fault.until());
+        if (world.hosted != null) {
+            world.hosted.spread(fault, host(0).number + 1);
+        }
         if (apply(fault)) {
             world.count("took effect " + fault.getClass().getSimpleName());
         }
@@ -67,7 +70,7 @@ final class FaultInjector<R> {
      * Applies a fault and returns whether it took effect. A disk fault takes effect only when the
      * disk is used, and is counted then.
      */
-    private boolean apply(Trouble fault) {
+    boolean apply(Trouble fault) {
         long now = world.now();
         return switch (fault) {
             case Trouble.Crash(var at, int member, long down) -> {

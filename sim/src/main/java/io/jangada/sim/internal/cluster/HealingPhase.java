@@ -49,15 +49,19 @@ final class HealingPhase<R> {
     }
 
     void run() {
-        if (world.oracle().violation() != null) {
-            return;
+        if (world.oracle().violation() == null && stopFaults()) {
+            awaitHealed();
         }
+    }
+
+    /** Returns false if no majority can start. */
+    boolean stopFaults() {
         world.trace("! all faults stop");
         world.network().heal();
         chooseHealthyHosts();
         if (!world.setup().changes() && healthy.size() <= world.hosts().size() / 2) {
             world.count(MinimumActivity.NO_MAJORITY);
-            return;
+            return false;
         }
         long now = world.now();
         for (SimHost<R> host : world.hosts()) {
@@ -72,6 +76,11 @@ final class HealingPhase<R> {
                 host.startRefusal = "permanently down";
             }
         }
+        return true;
+    }
+
+    /** Returns false on a violation, or if corruption excuses the cluster. */
+    boolean awaitHealed() {
         long enough = world.workload().acknowledged() + 3;
         if (await("writes are acknowledged", () -> world.workload().acknowledged() >= enough)
                 && awaitCatchUpUnderWrites()
@@ -85,8 +94,10 @@ final class HealingPhase<R> {
                                     this::haveConverged);
             if (converged && awaitRepairs() && checkReadsAfterFailover()) {
                 world.count("healed");
+                return true;
             }
         }
+        return false;
     }
 
     /**
@@ -144,7 +155,8 @@ final class HealingPhase<R> {
      * violation.
      */
     private boolean runToMinimumActivity() {
-        if (world.setup().troubled() < MinimumActivity.LENGTH_NANOS) {
+        if (world.setup().troubled() < MinimumActivity.LENGTH_NANOS
+                || (world.hosted != null && !world.hosted.isFirst(world))) {
             return true;
         }
         long end = world.now() + MinimumActivity.EXTENSION_MAX_NANOS;
@@ -215,7 +227,7 @@ final class HealingPhase<R> {
     }
 
     /** Returns the healthy hosts that are members according to the leader's log. */
-    private List<ServerId> members() {
+    List<ServerId> members() {
         return healthy.stream().filter(this::mustParticipate).map(host -> host.id).toList();
     }
 
@@ -233,7 +245,7 @@ final class HealingPhase<R> {
                 .allMatch(leader -> world.oracle().members(leader.id).all().contains(host.id));
     }
 
-    private boolean haveConverged() {
+    boolean haveConverged() {
         return healthy.stream().filter(SimHost::isLeader).count() == 1
                 && world.oracle().haveConverged(members());
     }
@@ -246,7 +258,7 @@ final class HealingPhase<R> {
         return awaitNothingMissing("L1", () -> condition.getAsBoolean() ? null : what);
     }
 
-    private boolean awaitNothingMissing(String invariant, Supplier<@Nullable String> missing) {
+    boolean awaitNothingMissing(String invariant, Supplier<@Nullable String> missing) {
         long step = world.heartbeat();
         long longest = 2 * world.electionTimeout();
         long end = world.now() + ELECTION_TIMEOUTS_MAX * longest + CLIENT_ALLOWANCE_NANOS;

@@ -94,6 +94,12 @@ public final class SimHost<R> {
     private long applyStalledUntil;
     private @Nullable String fatalReason;
 
+    /** The machine that this member shares with those of other groups, or null if it is alone. */
+    @Nullable SharedMachine shared;
+
+    /** The member's view of {@link #disk} through the shared log, while that is open. */
+    private @Nullable Disk attached;
+
     /** The release of the next process. */
     public Release release = Release.BARE;
 
@@ -190,6 +196,9 @@ public final class SimHost<R> {
                             ? damage.corruptSnapshots(disk)
                             : damage.corruptOneFile(disk);
         }
+        if (shared != null && !attach(shared)) {
+            return;
+        }
         if (!corrupted && !diskFaults.hasFaulted()) {
             world.recoveryCheck().checkInterruptedRecovery(this);
         }
@@ -198,10 +207,15 @@ public final class SimHost<R> {
             diskFaults.beginRecovery(interruptStartAfter);
             interruptStartAfter = -1;
             crashPoints.beginRecovery();
-            opening = recordBoot(open(disk, durable == null ? null : durable::openMachine));
+            opening = recordBoot(open(memberDisk(), durable == null ? null : durable::openMachine));
         } catch (DiskFaultModel.SimulatedCrash lost) {
             diskFaults.endRecovery();
             world.count("start cut off");
+            if (shared != null) {
+                crashMachineStorage(false);
+                crashAndRestart(crashPoints.isPowerCut(), world.electionTimeout());
+                return;
+            }
             disk.killed();
             crashMachineStorage(crashPoints.isPowerCut());
             if (crashPoints.isPowerCut()) {
@@ -218,6 +232,36 @@ public final class SimHost<R> {
         }
     }
 
+    private boolean attach(SharedMachine host) {
+        try {
+            attached = host.bootAndAttach(this);
+        } catch (IOException failure) {
+            onStartRefused(String.valueOf(failure.getMessage()));
+        }
+        return attached != null;
+    }
+
+    private void detach() {
+        try {
+            if (attached != null) {
+                attached.close();
+            }
+        } catch (IOException failure) {
+            world.trace(id, "fails to close its disk:", failure);
+        }
+        attached = null;
+    }
+
+    void checkWorstPowerCut() {
+        if (isUp() && !corrupted) {
+            world.recoveryCheck().checkWorstPowerCut(this);
+        }
+    }
+
+    Disk memberDisk() {
+        return attached == null ? disk : attached;
+    }
+
     private Opening recordBoot(Opening opening) {
         try {
             if (opening instanceof Opening.Recovered recovered) {
@@ -232,6 +276,10 @@ public final class SimHost<R> {
     }
 
     private void onStartRefused(String reason) {
+        if (shared != null && shared.restartIfLogFailed()) {
+            return;
+        }
+        detach();
         disk.killed();
         crashMachineStorage(false);
         if (diskFaults.hasFaulted()) {
@@ -372,7 +420,12 @@ public final class SimHost<R> {
         after(
                 idleNanos[agent],
                 () -> {
-                    scheduleRun(agent);
+                    // Most agents of hosted members sleep, and their empty runs would dominate.
+                    if (shared == null
+                            || agent == APPLIER
+                            || clock.read(world.now()) >= sleepsUntil[agent]) {
+                        scheduleRun(agent);
+                    }
                     schedulePoll(agent);
                 });
     }
@@ -489,6 +542,21 @@ public final class SimHost<R> {
 
     /** Kills the process, and fails the client calls in flight. */
     public void crash() {
+        if (shared == null) {
+            endMember();
+        } else {
+            shared.kill();
+        }
+    }
+
+    /** Ends the member, while those of other groups on its machine keep running. */
+    void stopMember() {
+        detach();
+        endMember();
+    }
+
+    void endMember() {
+        attached = null;
         if (member == null) {
             return;
         }
@@ -541,11 +609,21 @@ public final class SimHost<R> {
 
     /** Whether a power cut could lose anything that the member means to make durable. */
     boolean hasPendingWrites() {
-        return disk.pending() > disk.pending(DiskFaultModel.COMMIT_HINT);
+        return shared == null
+                ? disk.pending() > disk.pending(DiskFaultModel.COMMIT_HINT)
+                : shared.disk.pending() > 0;
     }
 
     void powerCut() {
-        crash();
+        if (shared == null) {
+            crash();
+            loseUnsyncedWrites();
+        } else {
+            shared.powerCut();
+        }
+    }
+
+    void loseUnsyncedWrites() {
         crashMachineStorage(true);
         world.coverage().count("power cut units pending", disk.pending());
         disk.powerCut(diskFaults.choice(), mayFindGarbage());
@@ -651,12 +729,25 @@ public final class SimHost<R> {
         }
 
         @Override
+        public boolean detectsSilentPeers() {
+            return shared != null;
+        }
+
+        @Override
+        public boolean isUnreachable(ServerId peer) {
+            return shared != null
+                    && !world.find(BootHandshakes.class)
+                            .orElseThrow()
+                            .isOpen(SimHost.this, world.host(peer));
+        }
+
+        @Override
         public void start(Receiver receiver) {}
 
         @Override
         public boolean send(ServerId to, Frame frame) {
             world.send(SimHost.this, to, frame);
-            return true;
+            return !isUnreachable(to);
         }
 
         @Override

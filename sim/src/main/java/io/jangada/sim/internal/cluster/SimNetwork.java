@@ -55,13 +55,13 @@ public final class SimNetwork {
         DirectedLink link = links[from][to];
         long now = world.now();
         if (link.cutUntil > now) {
-            world.count("message cut off");
+            world.onDropped(from, to, "message cut off");
             return;
         }
         long delay = link.random.spread(pace.netMin(), pace.netMax());
         boolean inStorm = stormUntil > now;
         if (inStorm && link.random.happens(storm.loss())) {
-            world.count("message lost");
+            world.onDropped(from, to, "message lost");
             return;
         }
         if (inStorm && link.random.happens(storm.delays())) {
@@ -92,7 +92,7 @@ public final class SimNetwork {
                     } else if (link.generation != generation) {
                         world.count("message reset");
                     } else if (link.cutUntil > world.now()) {
-                        world.count("message cut off");
+                        world.onDropped(from, to, "message cut off");
                     } else {
                         world.onArrival(from, to, frame);
                     }
@@ -115,9 +115,13 @@ public final class SimNetwork {
         links[other][one].clogUntil = until;
     }
 
-    void reset(SimHost<?> one, SimHost<?> other) {
+    void dropInFlight(SimHost<?> one, SimHost<?> other) {
         links[one.number][other.number].generation++;
         links[other.number][one.number].generation++;
+    }
+
+    void reset(SimHost<?> one, SimHost<?> other) {
+        dropInFlight(one, other);
         one.connectionLost(other.id);
         other.connectionLost(one.id);
     }

@@ -38,7 +38,7 @@ public final class SimWorld<R> {
     private final Setup setup;
     private final List<Trouble> faults;
     private final Workload<R> workload;
-    private final EventScheduler eventQueue = new EventScheduler();
+    private EventScheduler eventQueue = new EventScheduler();
     private final Coverage coverage = new Coverage();
     private final InvariantOracle oracle;
     private final SimNetwork network;
@@ -49,8 +49,8 @@ public final class SimWorld<R> {
     private final List<SimHost<R>> hosts = new ArrayList<>();
     private final StateCoverage stateCoverage;
     private final CrashRecoveryCheck recoveryCheck;
-    private final HealingPhase<R> healing;
-    private final FaultInjector<R> faultInjector = new FaultInjector<>(this);
+    final HealingPhase<R> healing;
+    final FaultInjector<R> faultInjector = new FaultInjector<>(this);
     private long traceHash;
     private long leaders;
 
@@ -62,6 +62,9 @@ public final class SimWorld<R> {
 
     /** Whether the members are assembled as real ones are; see {@link Profile}. */
     public boolean shipped;
+
+    /** The groups with which this cluster shares its machines, or null if it has its own. */
+    @Nullable HostedGroups hosted;
 
     public boolean clusterVersionMayRise;
 
@@ -105,14 +108,39 @@ public final class SimWorld<R> {
     }
 
     public World.Run run() {
+        if (hosted != null) {
+            return hosted.run();
+        }
+        begin();
+        runFaultPhase();
+        healing.run();
+        return finish();
+    }
+
+    /** Puts this world on the clock of {@code other}, before it has scheduled any event. */
+    void shareClockOf(SimWorld<?> other) {
+        eventQueue = other.eventQueue;
+    }
+
+    public boolean isHosted() {
+        return hosted != null;
+    }
+
+    void begin() {
         hosts.forEach(SimHost::start);
         extensions.forEach(Extension::begin);
         after(electionTimeout(), () -> workload.start(new ClientView<>(this)));
+    }
+
+    void runFaultPhase() {
         for (Trouble fault : faults) {
             eventQueue.at(fault.at(), () -> faultInjector.inject(fault));
         }
         runUntil(setup.troubled());
-        healing.run();
+    }
+
+    /** Checks the clients' history, and returns the result. */
+    World.Run finish() {
         stateCoverage.publishTransitions();
         if (oracle.violation() == null) {
             String sentence = workload.check();
@@ -137,7 +165,7 @@ public final class SimWorld<R> {
 
     /** Runs the events up to {@code end}. Returns false on a violation. */
     boolean runUntil(long end) {
-        while (oracle.violation() == null) {
+        while (hosted == null ? oracle.violation() == null : !hosted.hasViolation()) {
             if (!eventQueue.step(end)) {
                 return true;
             }
@@ -432,12 +460,17 @@ public final class SimWorld<R> {
     void onFatal(SimHost<R> host, String reason) {
         trace(host.id, "stops itself:", reason);
         coverage.count("member stopped itself");
+        if (host.shared != null && host.shared.restartIfLogFailed()) {
+            return;
+        }
         boolean expected = extensions.stream().anyMatch(each -> each.acceptStop(host, reason));
         if (!expected && !host.diskFaults.hasFaulted() && !host.corrupted) {
             oracle.report("I23", host.id + " stopped itself without a disk fault: " + reason);
         }
         long since = Math.max(host.diskFaults.faultReportedAt(), host.pausedUntil());
+        // A hosted member learns of a failed checkpoint only with its next write.
         if (!expected
+                && hosted == null
                 && host.diskFaults.hasFaulted()
                 && !host.corrupted
                 && eventQueue.now() - since > STOP_DEADLINE_NANOS) {
@@ -449,7 +482,8 @@ public final class SimWorld<R> {
                             .formatted(host.id, late, reason));
         }
         host.diskFaults.clearFaulted();
-        host.crashAndRestart(false, 2 * electionTimeout());
+        host.stopMember();
+        after(2 * electionTimeout(), host::start);
     }
 
     void send(SimHost<R> from, ServerId to, Frame frame) {
@@ -462,6 +496,11 @@ public final class SimWorld<R> {
             }
         }
         network.send(from.number, target.number, codec.transmit(frame));
+    }
+
+    void onDropped(int from, int to, String counter) {
+        count(counter);
+        extensions.forEach(each -> each.onDropped(hosts.get(from), hosts.get(to)));
     }
 
     void onArrival(int from, int to, Frame frame) {

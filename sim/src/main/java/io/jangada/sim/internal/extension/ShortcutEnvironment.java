@@ -57,6 +57,9 @@ public final class ShortcutEnvironment implements Extension {
     }
 
     private void close(SimHost<?> observer, SimHost<?> peer) {
+        if (world.isHosted()) {
+            return; // HostLinks closes the connections of hosts.
+        }
         Setup.Pace pace = world.setup().pace();
         world.after(
                 choice.spread(pace.netMin(), pace.netMax()),

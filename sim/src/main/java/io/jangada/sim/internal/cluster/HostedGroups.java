@@ -1,0 +1,177 @@
+package io.jangada.sim.internal.cluster;
+
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.check.Violation;
+import io.jangada.sim.world.Coverage;
+import io.jangada.sim.world.HostCase;
+import io.jangada.sim.world.Trouble;
+import io.jangada.sim.world.World;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
+
+/**
+ * A run of several groups on the same machines. Each group is a {@link SimWorld} with its own
+ * clients and checks. The first takes the scene's faults, which hit the whole host.
+ */
+public final class HostedGroups {
+    private static final long ACCIDENT_INTERVAL_NANOS_MAX = 20_000_000_000L;
+
+    private final List<SimWorld<?>> groups = new ArrayList<>();
+    private final List<SharedMachine> machines = new ArrayList<>();
+    private boolean settled;
+
+    /** Adds a group that has the setup of the others, and has scheduled no event. */
+    public void add(SimWorld<?> group) {
+        groups.add(group);
+        group.hosted = this;
+        group.shareClockOf(groups.getFirst());
+        group.add(new HostLinks(group));
+    }
+
+    /** Whether the faults have ended, and the groups have recovered without new requests. */
+    public boolean hasSettled() {
+        return settled;
+    }
+
+    boolean isFirst(SimWorld<?> group) {
+        return groups.getFirst().equals(group);
+    }
+
+    boolean hasViolation() {
+        for (SimWorld<?> group : groups) {
+            if (group.oracle().violation() != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    World.Run run() {
+        SimWorld<?> first = groups.getFirst();
+        Consumer<String> sink = first.traceSink;
+        for (int i = 0; sink != null && i < groups.size(); i++) {
+            String prefix = "group " + i;
+            groups.get(i).traceSink = line -> sink.accept(prefix + line);
+        }
+        for (SimHost<?> host : first.hosts()) {
+            machines.add(
+                    new SharedMachine(
+                            first,
+                            groups.stream()
+                                    .<SimHost<?>>map(group -> group.host(host.id))
+                                    .toList()));
+        }
+        groups.forEach(SimWorld::begin);
+        Choice choice = first.choice("host accidents");
+        first.repeatDuringFaults(
+                choice,
+                ACCIDENT_INTERVAL_NANOS_MAX,
+                () -> machines.get(choice.below(machines.size())).injectAccident());
+        stallApply(groups.getLast(), choice);
+        first.runFaultPhase();
+        if (!hasViolation()) {
+            heal();
+        }
+        return groups.stream().map(this::finish).reduce(HostedGroups::merge).orElseThrow();
+    }
+
+    /** Stalls all members of the group for a third of the fault phase. */
+    private static void stallApply(SimWorld<?> group, Choice choice) {
+        long nanos = group.setup().troubled() / 3;
+        group.after(
+                choice.between(0, 2 * nanos),
+                () -> {
+                    group.count(HostCase.GROUP_STUCK_IN_APPLY.label());
+                    group.hosts().forEach(host -> host.stallApplyUntil(group.now() + nanos));
+                });
+    }
+
+    /** Extends a fault of the first group, whose leader is the member {@code leader}. */
+    void spread(Trouble fault, int leader) {
+        IntUnaryOperator host = member -> member == 0 ? leader : member;
+        switch (fault) {
+            case Trouble.Pause(long at, int member, long length) ->
+                    applyToOthers(new Trouble.Pause(at, host.applyAsInt(member), length));
+            case Trouble.Drift(long at, int member, double rate) ->
+                    applyToOthers(new Trouble.Drift(at, host.applyAsInt(member), rate));
+            case Trouble.Leap(long at, int member, long by) ->
+                    applyToOthers(new Trouble.Leap(at, host.applyAsInt(member), by));
+            case Trouble.Cut(long at, long length, var links, String shape) -> {
+                List<Trouble.Link> resolved =
+                        links.stream()
+                                .map(link ->
+                                        new Trouble.Link(
+                                                host.applyAsInt(link.from()),
+                                                host.applyAsInt(link.to())))
+                                .toList();
+                applyToOthers(new Trouble.Cut(at, length, resolved, shape));
+            }
+            case Trouble.SlowDisk slow ->
+                    machines.get(host.applyAsInt(slow.member()) - 1)
+                            .faults
+                            .slowDown(slow.times(), slow.until());
+            case Trouble.Clog clog -> applyToOthers(clog);
+            case Trouble.Reset reset -> applyToOthers(reset);
+            case Trouble.Storm storm -> applyToOthers(storm);
+            case Trouble.Change change -> applyToOthers(change);
+            case Trouble.Transfer transfer -> applyToOthers(transfer);
+            default -> {} // A crash ends the shared process, and a file belongs to one group.
+        }
+    }
+
+    private void applyToOthers(Trouble fault) {
+        groups.stream().skip(1).forEach(group -> group.faultInjector.apply(fault));
+    }
+
+    private void heal() {
+        machines.forEach(SharedMachine::heal);
+        List<SimWorld<?>> live = new ArrayList<>(groups);
+        live.removeIf(group -> !group.healing.stopFaults());
+        live.removeIf(group -> !IdlePhase.awaitConvergence(group));
+        settled = true;
+        live.removeIf(group -> hasViolation() || !group.healing.awaitHealed());
+        if (live.size() == groups.size()) {
+            new IdlePhase(groups, machines).run();
+        }
+    }
+
+    private World.Run finish(SimWorld<?> group) {
+        World.Run run = group.finish();
+        Violation found = run.violation();
+        Violation named =
+                found == null
+                        ? null
+                        : new Violation(
+                                found.invariant(),
+                                "group " + groups.indexOf(group) + ": " + found.sentence());
+        return new World.Run(
+                run.seed(),
+                named,
+                run.events(),
+                run.nanos(),
+                run.checks(),
+                run.leaders(),
+                run.acknowledged(),
+                run.trace(),
+                run.coverage());
+    }
+
+    private static World.Run merge(World.Run sum, World.Run next) {
+        Coverage coverage = sum.coverage();
+        next.coverage().counts().forEach(coverage::count);
+        coverage.states().addAll(next.coverage().states());
+        return new World.Run(
+                sum.seed(),
+                sum.violation() == null ? next.violation() : sum.violation(),
+                sum.events(),
+                sum.nanos(),
+                sum.checks() + next.checks(),
+                sum.leaders() + next.leaders(),
+                sum.acknowledged() + next.acknowledged(),
+                31 * sum.trace() + next.trace(),
+                coverage);
+    }
+}

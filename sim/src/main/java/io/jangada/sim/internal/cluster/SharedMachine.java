@@ -1,0 +1,350 @@
+package io.jangada.sim.internal.cluster;
+
+import io.jangada.node.Part;
+import io.jangada.node.internal.sharedlog.SharedLog;
+import io.jangada.node.internal.thread.WakeSignal;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Opening;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.world.HostCase;
+import io.jangada.sim.world.Trouble;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A machine whose process runs one replica of each group on a {@link SharedLog}. A replica's key is
+ * the number of its group.
+ */
+final class SharedMachine {
+    /** So small that a checkpoint is due after at most 32 batches. */
+    static final int CAPACITY_BYTES = 256 << 10;
+
+    private static final int METADATA_BYTES_MAX = 32 << 10;
+    private static final double REPLAYS_INTERRUPTED = 0.2;
+    private static final double CHECKPOINT_STEPS_SAMPLED = 0.1;
+
+    private enum Accident {
+        CRASH_IN_CHECKPOINT,
+        CRASH_IN_FSYNC,
+        LOG_ERROR,
+        REPLICA_ERROR,
+        REPLICA_RESTART,
+        DAMAGE
+    }
+
+    private final SimWorld<?> world;
+    private final List<SimHost<?>> replicas;
+    private final TreeSet<Long> keys = new TreeSet<>();
+    private final Choice choice;
+    private final SharedLogDamage damage;
+    private final List<SharedLogThread> threads = new ArrayList<>();
+    final DiskFaultModel faults;
+    final SimDisk disk;
+    private @Nullable SharedLog log;
+    private boolean crashesInCheckpoint;
+    private boolean crashesInFsync;
+    private boolean lostBothCopies;
+
+    /**
+     * @param world the first group, to which the machine reports
+     */
+    SharedMachine(SimWorld<?> world, List<SimHost<?>> replicas) {
+        this.world = world;
+        this.replicas = replicas;
+        int number = replicas.getFirst().number;
+        this.choice = world.choice("shared machine", number);
+        this.faults =
+                new DiskFaultModel(
+                        world,
+                        world.choice("shared disk", number),
+                        new CrashPointInjector(world.coverage(), this::kill));
+        this.disk = new SimDisk(faults, this::scheduleCompletion, faults.choice());
+        this.damage = new SharedLogDamage(choice);
+        replicas.forEach(replica -> replica.shared = this);
+    }
+
+    private void scheduleCompletion(long nanos, Runnable work) {
+        if (crashesInFsync) {
+            crashesInFsync = false;
+            world.after(nanos, this::crashAndRestart);
+        }
+        world.after(nanos, work);
+    }
+
+    /** Starts the process unless it runs. Returns the replica's disk, or null if it stays down. */
+    @Nullable Disk bootAndAttach(SimHost<?> replica) throws IOException {
+        if (log == null) {
+            boot();
+        }
+        if (log == null) {
+            return null;
+        }
+        keys.add(keyOf(replica));
+        return log.attach(keyOf(replica), replica.disk);
+    }
+
+    private long keyOf(SimHost<?> replica) {
+        return replicas.indexOf(replica);
+    }
+
+    private void boot() {
+        DiskFaultModel armed =
+                armCrash(
+                        !keys.isEmpty()
+                                && world.isFaultPhase()
+                                && choice.happens(REPLAYS_INTERRUPTED));
+        faults.clearFaulted();
+        try {
+            SharedLog opened = open(disk, keys, key -> replicas.get((int) key).disk);
+            log = opened;
+            if (opened.warnings().stream().anyMatch(warning -> warning.contains("corrupt"))) {
+                count(HostCase.SHARED_LOG_DAMAGE_REPORTED);
+            }
+            opened.start((name, part, signal, idleNanos) -> startThread(name, part, signal));
+            world.after(
+                    0,
+                    () -> {
+                        if (opened.equals(log)) {
+                            startReplicas();
+                        }
+                    });
+        } catch (DiskFaultModel.SimulatedCrash crash) {
+            count(HostCase.CRASH_IN_REPLAY);
+            crashAndRestart();
+        } catch (IOException | RuntimeException refusal) {
+            onRefused(refusal);
+        } finally {
+            armed.endRecovery();
+        }
+    }
+
+    private SharedLog open(Disk from, Set<Long> existing, SharedLog.Directories directories)
+            throws IOException {
+        return SharedLog.open(from, "simulated", CAPACITY_BYTES, existing, directories, world::now);
+    }
+
+    private void onRefused(Exception refusal) {
+        if (faults.hasFaulted()) {
+            crashAndRestart();
+        } else if (lostBothCopies && refusal instanceof IOException) {
+            count(HostCase.SHARED_LOG_REFUSED);
+            for (SimHost<?> replica : replicas) {
+                replica.corrupted = true;
+                replica.startRefusal = refusal.toString();
+            }
+        } else {
+            report("I21", "does not open, although it has a copy of every block: " + refusal);
+        }
+    }
+
+    /** If {@code due}, one of the next operations in a random directory crashes the process. */
+    private DiskFaultModel armCrash(boolean due) {
+        if (!due) {
+            return faults;
+        }
+        boolean inLog = choice.happens(0.4);
+        DiskFaultModel armed = inLog ? faults : anyReplica().diskFaults;
+        armed.beginRecovery(choice.below(inLog && log == null ? 24 : 5));
+        return armed;
+    }
+
+    private SimHost<?> anyReplica() {
+        return replicas.get(choice.below(replicas.size()));
+    }
+
+    private void startThread(String name, Part part, WakeSignal signal) {
+        boolean checkpoints = name.equals("checkpoint");
+        threads.add(
+                new SharedLogThread(
+                        world,
+                        replicas.getFirst(),
+                        choice,
+                        part,
+                        signal,
+                        each -> turn(each, checkpoints)));
+        threads.getLast().wake();
+    }
+
+    private boolean turn(Part part, boolean checkpoints) {
+        DiskFaultModel armed = armCrash(checkpoints && crashesInCheckpoint);
+        try {
+            boolean worked = part.turn();
+            if (worked && checkpoints && choice.happens(CHECKPOINT_STEPS_SAMPLED)) {
+                anyReplica().checkWorstPowerCut();
+            }
+            return worked;
+        } catch (DiskFaultModel.SimulatedCrash crash) {
+            crashesInCheckpoint = false;
+            count(HostCase.CRASH_IN_CHECKPOINT);
+            crashAndRestart();
+        } catch (RuntimeException thrown) {
+            report("I23", "threw " + thrown);
+        } finally {
+            armed.endRecovery();
+        }
+        return false;
+    }
+
+    void startReplicas() {
+        for (SimHost<?> replica : replicas) {
+            replica.start();
+            if (log == null && replica.startRefusal == null) {
+                return; // The start was interrupted, and will be repeated.
+            }
+        }
+    }
+
+    void kill() {
+        log = null;
+        threads.forEach(SharedLogThread::stop);
+        threads.clear();
+        disk.killed();
+        for (SimHost<?> replica : replicas) {
+            replica.endMember();
+            replica.disk.killed();
+        }
+    }
+
+    void powerCut() {
+        kill();
+        if (disk.pending() > 0) {
+            count(HostCase.POWER_CUT_IN_SHARED_WRITE);
+        }
+        disk.powerCut(choice, /* garbage= */ true);
+        replicas.forEach(SimHost::loseUnsyncedWrites);
+    }
+
+    private void crashAndRestart() {
+        if (choice.happens(0.7)) {
+            powerCut();
+        } else {
+            kill();
+        }
+        world.after(choice.between(1, 3 * world.electionTimeout()), this::startReplicas);
+    }
+
+    /** Restarts the process, as its supervisor would, and returns true if the log has stopped. */
+    boolean restartIfLogFailed() {
+        IOException failure = log == null ? null : log.failure();
+        if (failure != null) {
+            if (!faults.hasFaulted()) {
+                report("I23", "stopped without a disk fault: " + failure);
+            }
+            count(HostCase.SHARED_LOG_FAILED);
+            crashAndRestart();
+        }
+        return failure != null;
+    }
+
+    void injectAccident() {
+        if (log == null || log.failure() != null) {
+            return;
+        }
+        Accident accident = Accident.values()[choice.below(Accident.values().length)];
+        SimHost<?> replica = anyReplica();
+        world.trace("!", accident, "on the host of", replica.id, "and group", keyOf(replica));
+        switch (accident) {
+            case CRASH_IN_CHECKPOINT -> crashesInCheckpoint = true;
+            case CRASH_IN_FSYNC -> crashesInFsync = true;
+            case LOG_ERROR -> faults.add(ioError(choice.happens(0.5) ? "checkpoint" : ""));
+            case REPLICA_ERROR -> replica.diskFaults.add(ioError("segment"));
+            case REPLICA_RESTART -> {
+                count(HostCase.REPLICA_CLOSED_ALONE);
+                replica.stopMember();
+                world.after(choice.spread(1, 3 * world.electionTimeout()), replica::start);
+            }
+            case DAMAGE -> {
+                crashAndRestart();
+                damage.damageOneCopy(disk);
+                if (world.hosts().size() > 1 && replica.mayFindGarbage() && choice.happens(0.3)) {
+                    lostBothCopies = true;
+                    damage.damageBothCopies(disk);
+                }
+            }
+        }
+    }
+
+    private Trouble.DiskFault ioError(String file) {
+        SimDisk.Kind kind = choice.happens(0.5) ? SimDisk.Kind.WRITE : SimDisk.Kind.FORCE;
+        return new Trouble.DiskFault(
+                world.now(), replicas.getFirst().number + 1, kind, file, SimDisk.Fault.IO_ERROR);
+    }
+
+    void heal() {
+        faults.heal();
+        crashesInCheckpoint = false;
+        crashesInFsync = false;
+        restartIfLogFailed();
+    }
+
+    /** Deletes a running replica with its files. */
+    void delete(SimHost<?> replica) {
+        count(HostCase.REPLICA_DELETED);
+        replica.stopMember();
+        replica.startRefusal = "deleted";
+        replica.disk.files().forEach(replica.disk::remove);
+        keys.remove(keyOf(replica));
+        try {
+            Objects.requireNonNull(log).discard(keyOf(replica));
+        } catch (IOException failure) {
+            report("I23", "cannot discard a replica: " + failure);
+        }
+    }
+
+    /**
+     * Recovers a replica from copies of the disks that hold only what is durable. It first tries a
+     * log with a destroyed batch, which must be refused or lose nothing.
+     */
+    Opening openAfterWorstPowerCut(SimHost<?> replica) {
+        SimDisk damaged = disk.worst();
+        damage.damageBothCopies(damaged);
+        Opening opening = openOnCopy(replica, damaged);
+        return opening instanceof Opening.Refused ? openOnCopy(replica, disk.worst()) : opening;
+    }
+
+    private Opening openOnCopy(SimHost<?> replica, SimDisk logCopy) {
+        SimDisk files = replica.disk.worst();
+        try (SharedLog replayed =
+                open(logCopy, new TreeSet<>(List.of(keyOf(replica))), key -> files)) {
+            return replica.open(replayed.attach(keyOf(replica), files));
+        } catch (IOException refusal) {
+            return new Opening.Refused(refusal.toString());
+        }
+    }
+
+    /** HS3: whether the log has kept its size, and has nothing to replay. */
+    boolean isLogEmpty() {
+        if (replicas.stream().anyMatch(replica -> replica.corrupted)) {
+            return true; // The log keeps the writes of a replica that cannot take them.
+        }
+        try {
+            SimDisk durable = disk.worst();
+            for (long key : keys) {
+                if (SharedLog.hasUnreplayedWrites(durable, key)) {
+                    return false;
+                }
+            }
+        } catch (IOException refusal) {
+            report("I9", "would not open after a power cut now: " + refusal);
+        }
+        return disk.files().stream().mapToInt(file -> disk.contents(file).length).sum()
+                <= 2 * CAPACITY_BYTES + METADATA_BYTES_MAX;
+    }
+
+    private void count(HostCase reached) {
+        world.trace("!", replicas.getFirst().id, reached.label());
+        world.count(reached.label());
+    }
+
+    private void report(String invariant, String what) {
+        world.report(invariant, "the shared log of " + replicas.getFirst().id + " " + what);
+    }
+}
