@@ -101,4 +101,8 @@ final class InboundLinks implements ServerCallHandler<PacketBatch, PacketBatch> 
     void tick() {
         List.copyOf(links).forEach(LinkEnd::tick);
     }
+
+    void sendHeartbeats() {
+        links.forEach(LinkEnd::sendHeartbeat);
+    }
 }

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -104,6 +105,15 @@ final class LinkContext {
             return true;
         } catch (RejectedExecutionException closed) {
             return false;
+        }
+    }
+
+    /** Runs the task after the loop has polled its sockets and run its due timers. */
+    void queueBehindTimers(Runnable task) {
+        try {
+            var unused = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException ignored) {
+            // The links end with the loop.
         }
     }
 

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,9 @@ import java.util.concurrent.TimeUnit;
  * when the stream is congested, and exchanges heartbeats.
  */
 abstract class LinkEnd {
+    /** After delivering packets for this long, a link lets the loop's timers and sockets run. */
+    static final long DELIVERY_NANOS_MAX = 10_000_000;
+
     final LinkContext context;
     final QueueBudget budget;
 
@@ -28,6 +32,7 @@ abstract class LinkEnd {
     /** The formerly blocked sender that may send one message now. */
     private @Nullable Sender served;
 
+    private long deliveryNanos;
     private long outboxBytes;
     private boolean flushQueued;
     private boolean ended;
@@ -72,28 +77,59 @@ abstract class LinkEnd {
         if (++silentTicks > silentTicksMax) {
             long millis = TimeUnit.NANOSECONDS.toMillis(silentTicksMax * context.tickNanos());
             end(Status.UNAVAILABLE.withDescription("the link was silent for " + millis + " ms"));
-        } else if (outbox.isEmpty()) {
+        } else {
+            sendHeartbeat();
+        }
+    }
+
+    final void sendHeartbeat() {
+        if (outbox.isEmpty()) {
             send(Packet.of(Packet.Kind.HEARTBEAT, 0));
         }
     }
 
+    long nanoTime() {
+        return System.nanoTime();
+    }
+
     final void receive(PacketBatch batch) {
+        String defect = batch.defect();
+        if (defect == null) {
+            deliver(batch.packets().iterator());
+        } else {
+            end(Status.INVALID_ARGUMENT.withDescription(defect));
+        }
+    }
+
+    /** The time adds up over messages, because one read of the socket may bring many. */
+    private void deliver(Iterator<Packet> packets) {
         silentTicks = 0;
+        long startNanos = nanoTime() - deliveryNanos;
         try {
-            String defect = batch.defect();
-            if (defect != null) {
-                throw new Malformed(defect);
-            }
-            for (Packet packet : batch.packets()) {
-                if (!ended) {
-                    onPacket(packet);
+            while (!ended && packets.hasNext()) {
+                if (deliveryNanos >= DELIVERY_NANOS_MAX) {
+                    deliveryNanos = 0;
+                    context.queueBehindTimers(() -> resume(packets));
+                    return;
                 }
+                onPacket(packets.next());
+                deliveryNanos = nanoTime() - startNanos;
             }
         } catch (Malformed malformed) {
             end(Status.INVALID_ARGUMENT.withDescription(malformed.what()));
         }
         if (!ended) {
             requestNext();
+        }
+    }
+
+    private void resume(Iterator<Packet> packets) {
+        try {
+            deliver(packets);
+        } catch (RuntimeException | Error failure) {
+            // Outside its callbacks, gRPC does not end the stream for us.
+            end(Status.INTERNAL.withDescription("a delivery failed: " + failure));
+            throw failure;
         }
     }
 

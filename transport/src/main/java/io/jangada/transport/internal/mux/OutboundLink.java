@@ -293,6 +293,12 @@ final class OutboundLink {
         due.forEach(this::forgetUnknownGroup);
     }
 
+    void sendHeartbeat() {
+        if (end != null) {
+            end.sendHeartbeat();
+        }
+    }
+
     boolean isUnused() {
         return unusedTicks > context.ticksIn(UNUSED_TIMEOUT);
     }

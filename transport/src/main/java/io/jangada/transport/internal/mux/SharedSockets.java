@@ -49,6 +49,7 @@ public final class SharedSockets implements AutoCloseable {
     private final LinkContext context;
     private final OutboundLinks outbound;
     private final InboundLinks inbound;
+    private final HeartbeatWatchdog watchdog;
     private final List<EventExecutor> handshakeLoops = new ArrayList<>();
     private final EventExecutorGroup handshakeThreads;
 
@@ -88,6 +89,15 @@ public final class SharedSockets implements AutoCloseable {
                         HANDSHAKE_THREADS,
                         new DefaultThreadFactory(PeerSockets.THREAD_NAME + "-handshake", true));
         handshakeThreads.forEach(handshakeLoops::add);
+        watchdog = new HeartbeatWatchdog(context::queueOnLoop, this::sendHeartbeats);
+        var unusedCheck =
+                context.sockets
+                        .nextEventLoop()
+                        .scheduleWithFixedDelay(
+                                watchdog::check,
+                                context.tickNanos(),
+                                context.tickNanos(),
+                                TimeUnit.NANOSECONDS);
         // At a fixed rate, the ticks after a pause would come faster than any heartbeat.
         var unused =
                 context.loop.scheduleWithFixedDelay(
@@ -155,7 +165,13 @@ public final class SharedSockets implements AutoCloseable {
         return context.queuedBytes();
     }
 
+    private void sendHeartbeats() {
+        outbound.forEach(OutboundLink::sendHeartbeat);
+        inbound.sendHeartbeats();
+    }
+
     void tick() {
+        watchdog.onTick();
         try {
             outbound.tick();
             inbound.tick();

@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 final class LinkEndTest {
     private final LinkContext context =
@@ -26,6 +28,8 @@ final class LinkEndTest {
                             0));
     private final List<List<Long>> written = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Status> outcome = new CompletableFuture<>();
+    private final List<String> events = new CopyOnWriteArrayList<>();
+    private long nowNanos;
     private volatile boolean writable = true;
 
     private final LinkEnd link =
@@ -41,10 +45,20 @@ final class LinkEndTest {
                 }
 
                 @Override
-                void requestNext() {}
+                void requestNext() {
+                    events.add("next");
+                }
 
                 @Override
-                void onPacket(Packet packet) {}
+                long nanoTime() {
+                    return nowNanos;
+                }
+
+                @Override
+                void onPacket(Packet packet) {
+                    events.add("packet " + packet.id());
+                    nowNanos += DELIVERY_NANOS_MAX / 2;
+                }
 
                 @Override
                 void onEnded(Status status) {
@@ -105,5 +119,19 @@ final class LinkEndTest {
         context.queueOnLoop(() -> link.receive(new PacketBatch(List.of(), "bad")));
         Await.until(outcome::isDone);
         assertThat(outcome.join().getDescription()).isEqualTo("bad");
+    }
+
+    @Test
+    void slowDeliveriesLetTheTimersRun() {
+        List<Packet> packets =
+                Stream.of(1, 2, 3).map(id -> Packet.of(Packet.Kind.ACCEPT, id)).toList();
+        context.queueOnLoop(() -> {
+            var _ = context.loop.schedule(() -> events.add("timer"), 0, TimeUnit.SECONDS);
+            link.receive(new PacketBatch(packets.subList(0, 1), null));
+            link.receive(new PacketBatch(packets.subList(1, 3), null));
+        });
+        Await.until(() -> events.size() == 6);
+        assertThat(events)
+                .containsExactly("packet 1", "next", "packet 2", "timer", "packet 3", "next");
     }
 }
