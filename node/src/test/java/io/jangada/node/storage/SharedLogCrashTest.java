@@ -9,11 +9,14 @@ import io.jangada.sim.wal.WalHarness;
 import io.jangada.sim.wal.WalRecoveryChecker;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -131,6 +134,58 @@ class SharedLogCrashTest {
         assertRefused("checkpoint is missing", disk -> disk.remove("checkpoint"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void refusesACopyFromBeforeAStartOrACheckpoint(boolean start) throws IOException {
+        writeWithoutCheckpoint();
+        SharedLogHost stale = host.afterPowerFailure();
+        if (start) {
+            stale.witnessDisk = host.afterPowerFailure().open().witnessDisk;
+        } else {
+            host.runAfterSeconds(2);
+            stale.witnessDisk = host.afterPowerFailure().witnessDisk;
+        }
+
+        assertThatThrownBy(stale::open).hasMessageContaining("is an older copy");
+        assertThat(stale.replicas.values()).allMatch(files -> files.labels.isEmpty());
+    }
+
+    @Test
+    void replacesALostWitness() throws IOException {
+        writeWithoutCheckpoint();
+        SharedLogHost damaged = host.afterPowerFailure();
+        damaged.witnessDisk.remove("log-witness");
+
+        assertThat(damaged.open().log().warnings())
+                .singleElement()
+                .asString()
+                .contains("log-witness");
+        assertThat(damaged.afterPowerFailure().open().log().warnings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void survivesAFailedCheckpointFsyncAndPowerFailureInTheNextStart(int failingFsync)
+            throws IOException {
+        writeWithoutCheckpoint();
+        AtomicInteger fsyncs = new AtomicInteger();
+        host.logDisk.failing =
+                label ->
+                        label.equals("force checkpoint")
+                                && fsyncs.incrementAndGet() == failingFsync;
+        host.runAfterSeconds(2);
+        int onlyCached = (int) host.logDisk.accesses.getLast().from();
+
+        SharedLogHost restarted = host.afterPowerFailure(_ -> SectorState.NEW);
+        MemoryDisk disk = restarted.logDisk;
+        disk.failing = _ -> disk.labels.contains("write checkpoint");
+        assertThatThrownBy(restarted::open).hasMessageContaining("force checkpoint");
+        SharedLogHost torn = restarted.afterPowerFailure(_ -> SectorState.GARBAGE);
+        torn.logDisk.bytes("checkpoint")[onlyCached] = 0;
+
+        assertIntact(torn.open());
+    }
+
     private void assertRefused(String reason, Consumer<MemoryDisk> damage) {
         SharedLogHost damaged = host.afterPowerFailure();
         damage.accept(damaged.logDisk);
@@ -170,6 +225,7 @@ class SharedLogCrashTest {
                     return false;
                 };
         running.logDisk.failing = crash;
+        running.witnessDisk.failing = crash;
         running.replicas.values().forEach(disk -> disk.failing = crash);
     }
 

@@ -19,6 +19,7 @@ final class SharedLogHost {
     static final int CAPACITY_BYTES = 32 << 10;
 
     final MemoryDisk logDisk;
+    MemoryDisk witnessDisk = new MemoryDisk();
     final Map<Long, MemoryDisk> replicas = new TreeMap<>();
     final List<WalHarness> journals = new ArrayList<>();
     int capacityBytes = CAPACITY_BYTES;
@@ -59,7 +60,13 @@ final class SharedLogHost {
     SharedLogHost open() throws IOException {
         log =
                 SharedLog.open(
-                        logDisk, "test", capacityBytes, replicas.keySet(), this::files, () -> now);
+                        logDisk,
+                        witnessDisk,
+                        "test",
+                        capacityBytes,
+                        replicas.keySet(),
+                        this::files,
+                        () -> now);
         log.start((name, part, signal, idle) ->
                 parts.put(name, new ScheduledPart(part, signal, idle)));
         return this;
@@ -110,6 +117,7 @@ final class SharedLogHost {
     /** A copy of the directories, not yet opened. */
     SharedLogHost afterPowerFailure(MemoryDisk.CrashOutcome outcome) {
         SharedLogHost next = new SharedLogHost(logDisk.afterPowerFailure(outcome));
+        next.witnessDisk = witnessDisk.afterPowerFailure(outcome);
         next.capacityBytes = capacityBytes;
         replicas.forEach((key, disk) -> next.replicas.put(key, disk.afterPowerFailure(outcome)));
         return next;

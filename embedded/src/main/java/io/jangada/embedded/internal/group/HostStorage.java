@@ -60,6 +60,7 @@ public record HostStorage(
             SharedLog log =
                     SharedLog.open(
                             FileDisk.open(directory.log()),
+                            catalogDisk,
                             HostDirectory.lockOwner(),
                             limits.sharedLogBytes(),
                             paths.keySet(),

@@ -34,6 +34,7 @@ public final class StoppedReplicaDirectory extends LibraryDirectory {
                                         group,
                                         entry.state().name().toLowerCase(Locale.ROOT)));
             }
+            SharedLog.requireOwnLog(log, catalog);
             if (SharedLog.hasUnreplayedWrites(log, entry.key())) {
                 throw new IOException(
                         "the files of group %d lack writes that only the shared log has; start and close the host of %s once"

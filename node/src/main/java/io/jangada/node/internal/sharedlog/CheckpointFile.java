@@ -5,6 +5,8 @@ import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.storage.Disk;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -22,14 +24,18 @@ final class CheckpointFile {
 
     private final Disk disk;
     private final int firstCopy;
+    private StorageId id;
+    private @Nullable LogWitness witness;
     private int ringBlocks;
     private long sequence;
     private long start;
     private Map<Long, Long> fences = new TreeMap<>();
 
-    private CheckpointFile(Disk disk, MetadataBlock best) {
+    private CheckpointFile(Disk disk, MetadataBlock best, boolean hasCorruptCopy) {
         this.disk = disk;
-        firstCopy = 1 - best.copy();
+        // After a failed fsync, the copy that was written last may be intact only in the cache.
+        firstCopy = hasCorruptCopy ? 1 - best.copy() : best.copy();
+        id = best.storageId();
         sequence = best.sequence();
         ByteBuffer body = best.body();
         ringBlocks = body.getInt();
@@ -40,30 +46,48 @@ final class CheckpointFile {
     }
 
     static void create(Disk disk, int ringBlocks) throws IOException {
-        DualCopyFile.create(disk, FILE, encode(1, ringBlocks, ringBlocks, Map.of()));
+        DualCopyFile.create(
+                disk, FILE, encode(new StorageId(0, 0, 0), 1, ringBlocks, ringBlocks, Map.of()));
     }
 
     static CheckpointFile read(Disk disk) throws IOException {
         try {
-            MetadataBlock best =
-                    DualCopyFile.read(disk, FILE, MetadataBlock.Kind.SHARED_LOG).best();
+            DualCopyFile copies = DualCopyFile.read(disk, FILE, MetadataBlock.Kind.SHARED_LOG);
+            MetadataBlock best = copies.best();
             if (best == null) {
                 throw RedoRing.refusal(FILE + ": both copies are corrupt");
             }
-            return new CheckpointFile(disk, best);
+            return new CheckpointFile(disk, best, copies.hasCorruptCopy());
         } catch (MetadataBlock.NewerFormatException newer) {
             throw new IOException("the shared log's " + newer.getMessage(), newer);
         }
     }
 
     private static MetadataBlock encode(
-            long sequence, int ringBlocks, long start, Map<Long, Long> fences) {
+            StorageId id, long sequence, int ringBlocks, long start, Map<Long, Long> fences) {
         ByteBuffer body =
                 ByteBuffer.allocate(12 + 16 * fences.size()).putInt(ringBlocks).putLong(start);
         fences.forEach((key, lsn) -> body.putLong(key).putLong(lsn));
         MetadataBlock.Kind kind = MetadataBlock.Kind.SHARED_LOG;
-        return new MetadataBlock(
-                kind, kind.newestVersion, 0, new StorageId(0, 0, 0), sequence, body.flip());
+        return new MetadataBlock(kind, kind.newestVersion, 0, id, sequence, body.flip());
+    }
+
+    synchronized StorageId id() {
+        return id;
+    }
+
+    /** Takes an id that follows from {@code unique}. The next change stores it. */
+    synchronized void renewId(String unique) {
+        id =
+                new StorageId(
+                        0,
+                        unique.chars().asLongStream().reduce(0, (hash, c) -> hash * 1_000_003 + c),
+                        0);
+    }
+
+    /** Makes every later {@link #advance} known to {@code next}. */
+    synchronized void setWitness(LogWitness next) {
+        witness = next;
     }
 
     synchronized int ringBlocks() {
@@ -89,6 +113,9 @@ final class CheckpointFile {
         Map<Long, Long> next = new TreeMap<>(fences);
         next.values().removeIf(lsn -> lsn < RedoRing.lsn(block));
         write(block, next);
+        if (witness != null) {
+            witness.write(id, block);
+        }
     }
 
     /** Makes a replica's records up to {@code lsn} obsolete, or returns false for lack of room. */
@@ -105,9 +132,12 @@ final class CheckpointFile {
     }
 
     private void write(long nextStart, Map<Long, Long> nextFences) throws IOException {
-        sequence++;
-        DualCopyFile.rewrite(
-                disk, FILE, firstCopy, encode(sequence, ringBlocks, nextStart, nextFences));
+        for (int copy : new int[] {firstCopy, 1 - firstCopy}) {
+            sequence++; // For each copy, so that a start can tell which was written last.
+            MetadataBlock block = encode(id, sequence, ringBlocks, nextStart, nextFences);
+            disk.write(FILE, (long) copy * MetadataBlock.BYTES, block.encode(copy));
+            disk.force(FILE);
+        }
         start = nextStart;
         fences = nextFences;
     }

@@ -8,6 +8,7 @@ import io.jangada.node.storage.Disk;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -63,21 +64,36 @@ public final class SharedLog implements AutoCloseable {
         appender = new RedoAppender(disk, health, ring, checkpointer, appendSignal);
     }
 
+    /** Opens a log without a witness, for a directory that nobody can swap. */
+    public static SharedLog open(
+            Disk disk,
+            String owner,
+            int capacityBytes,
+            Set<Long> replicaKeys,
+            Directories directories,
+            LongSupplier nanoTime)
+            throws IOException {
+        return open(disk, null, owner, capacityBytes, replicaKeys, directories, nanoTime);
+    }
+
     /**
      * Locks the log's directory, and replays the log into the files of the replicas. A replica
      * whose files fail does not fail this method, but its {@link #attach}.
      *
      * @param disk a directory for the log alone. The log closes it, also if this method throws
+     * @param witnessDisk another directory of the host, for the file that identifies its log. The
+     *     caller closes it after the log
      * @param owner names this start in the lock file, and differs from that of any other process
      * @param capacityBytes a multiple of 4096 from 32 KiB to 512 MiB. A single write may take half
      *     of it. The log takes twice as much on disk, and about as much on the heap
      * @param replicaKeys the replicas that exist; the writes of all others are dropped. A missing
      *     log is created only if there is none
-     * @throws IOException if the log is in use, missing, or has lost both copies of a block before
-     *     its last batch
+     * @throws IOException if the log is in use, missing, foreign, outdated, or has lost both copies
+     *     of a block before its last batch
      */
     public static SharedLog open(
             Disk disk,
+            @Nullable Disk witnessDisk,
             String owner,
             int capacityBytes,
             Set<Long> replicaKeys,
@@ -99,7 +115,18 @@ public final class SharedLog implements AutoCloseable {
             }
             disk.forceDirectory();
             CheckpointFile checkpoint = CheckpointFile.read(disk);
-            List<String> warnings = RedoReplay.run(disk, checkpoint, replicaKeys, directories);
+            if (replicaKeys.isEmpty()) {
+                checkpoint.renewId(owner);
+            }
+            List<String> warnings =
+                    witnessDisk == null
+                            ? RedoReplay.run(disk, checkpoint, replicaKeys, directories)
+                            : verifyAndReplay(
+                                    disk,
+                                    checkpoint,
+                                    new LogWitness(witnessDisk),
+                                    replicaKeys,
+                                    directories);
             if (checkpoint.ringBlocks() != ring.blocks()
                     || disk.size(RedoRing.FILE) != ring.sizeBytes()) {
                 // The smaller ring fits whichever file a crash leaves.
@@ -113,6 +140,35 @@ public final class SharedLog implements AutoCloseable {
                 throw failure;
             }
         }
+    }
+
+    private static List<String> verifyAndReplay(
+            Disk disk,
+            CheckpointFile checkpoint,
+            LogWitness witness,
+            Set<Long> replicaKeys,
+            Directories directories)
+            throws IOException {
+        boolean verified = !replicaKeys.isEmpty() && witness.verify(checkpoint);
+        List<String> warnings =
+                new ArrayList<>(RedoReplay.run(disk, checkpoint, replicaKeys, directories));
+        if (verified) {
+            witness.write(checkpoint.id(), checkpoint.start());
+        } else {
+            witness.create(checkpoint.id(), checkpoint.start());
+            if (!replicaKeys.isEmpty()) {
+                warnings.add(
+                        "log-witness was missing or corrupt; the shared log is taken to be this"
+                                + " host's latest");
+            }
+        }
+        checkpoint.setWitness(witness);
+        return warnings;
+    }
+
+    /** Throws if the log of a stopped host is foreign or outdated. Only reads. */
+    public static void requireOwnLog(Disk disk, Disk witnessDisk) throws IOException {
+        new LogWitness(witnessDisk).verify(CheckpointFile.read(disk));
     }
 
     /**
