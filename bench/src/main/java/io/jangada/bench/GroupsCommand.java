@@ -22,6 +22,9 @@ import java.util.Locale;
             "A lost write fails the run; a missed target is marked in the table."
         })
 final class GroupsCommand extends BenchCommand {
+    /** What the three members of a jraft group preallocate, with some room. */
+    private static final long JRAFT_GROUP_BYTES = 450 << 20;
+
     enum GroupRow {
         HOSTS,
         RATE;
@@ -86,6 +89,7 @@ final class GroupsCommand extends BenchCommand {
         }
         List<Figure> figures = new ArrayList<>();
         if (rows.contains(GroupRow.RATE)) {
+            folder.requireFreeBytes((double) busyGroups * JRAFT_GROUP_BYTES, "lower --busy-groups");
             figures.addAll(folder.use(new GroupRateBench(busyGroups, seconds, warmUp)::run));
         }
         if (rows.contains(GroupRow.HOSTS)) {
