@@ -24,6 +24,7 @@ record HostRequest(
         CHECK,
         RESERVE,
         START,
+        ADOPT,
         AWAIT_READY,
         REMOVE,
         DELETE,

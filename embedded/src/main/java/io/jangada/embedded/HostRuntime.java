@@ -23,9 +23,11 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Starts and ends what the groups of a {@link RaftHost} share. Thread-safe. */
@@ -59,6 +61,9 @@ final class HostRuntime<R> {
 
     /** Holds back other hosts' requests while a replica could pass for missing or failed. */
     private final CompletableFuture<HostCalls> serving = new CompletableFuture<>();
+
+    /** The last unfinished move of each group. */
+    private final Map<Long, CompletableFuture<Void>> moves = new ConcurrentHashMap<>();
 
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -189,16 +194,24 @@ final class HostRuntime<R> {
     private CompletableFuture<Void> awaitGroup(HostRequest request, CatalogEntry own) {
         return switch (request.step()) {
             case AWAIT_READY -> replicas.require(own.group()).awaitReady();
-            case MOVE ->
-                    new ReplicaMove(
-                                    calls,
-                                    replicas.require(own.group()),
-                                    own,
-                                    request.from(),
-                                    request.to())
-                            .run();
-            case DESCRIBE, CHECK, RESERVE, START, REMOVE, DELETE -> CompletableFuture.allOf();
+            case MOVE -> moveInTurn(request, own);
+            case DESCRIBE, CHECK, RESERVE, START, ADOPT, REMOVE, DELETE ->
+                    CompletableFuture.allOf();
         };
+    }
+
+    /** A sender that loses its connection repeats a move that may still be running. */
+    private CompletableFuture<Void> moveInTurn(HostRequest request, CatalogEntry own) {
+        ReplicaMove move =
+                new ReplicaMove(
+                        calls, replicas.require(own.group()), own, request.from(), request.to());
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        return Objects.requireNonNullElse(moves.put(own.group(), ended), CompletableFuture.allOf())
+                .thenCompose(none -> move.run())
+                .whenComplete((none, failure) -> {
+                    moves.remove(own.group(), ended);
+                    ended.complete(null);
+                });
     }
 
     CompletableFuture<Void> drain() {

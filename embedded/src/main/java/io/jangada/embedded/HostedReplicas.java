@@ -131,22 +131,48 @@ final class HostedReplicas<R> {
                 catalog.requireReserved(entry);
                 open(group);
             }
+            case ADOPT -> catalog.setReplaces(entry);
             case REMOVE -> {
                 catalog.remove(entry);
                 deleteUnlisted(group);
             }
             case DELETE -> {
-                CatalogEntry own = describe(group);
-                catalog.delete(
-                        group,
-                        own.isOf(entry.record().clusterId()) ? own.record() : entry.record());
+                delete(entry);
                 deleteUnlisted(group);
             }
         }
-        Response response = new Response(describe(group), isRunning(group));
+        Response response = new Response(inspect(group), isRunning(group));
         requireHostOpen(); // A replica that closes with its host must not be taken for a failed
         // one.
         return response;
+    }
+
+    private void delete(CatalogEntry seen) throws IOException {
+        CatalogEntry own = inspect(seen.group());
+        if (!own.hasRecord()) {
+            catalog.delete(seen);
+        } else if (own.isOf(seen.record().clusterId())) {
+            if (own.isLive()) {
+                catalog.markLive(own.group(), own.record());
+            }
+            catalog.delete(own);
+        }
+    }
+
+    /** Like {@link #describe}, but a closed replica's files decide its cluster id. */
+    private CatalogEntry inspect(long group) {
+        CatalogEntry entry = describe(group);
+        return entry.isLive() && whenReleased(group).isDone()
+                ? entry.withClusterId(new ReplicaDirectory(storage, group).readClusterId())
+                : entry;
+    }
+
+    private void storeHosts(long group) {
+        try {
+            catalog.setHosts(group, describe(group).hosts());
+        } catch (IOException failure) {
+            opener.log(group).log(Level.WARNING, "cannot record its hosts", failure);
+        }
     }
 
     private CatalogEntry describe(long group) {
@@ -202,6 +228,7 @@ final class HostedReplicas<R> {
         if (node != null) {
             node.refuseRequests("group " + group + " " + why);
             node.close();
+            storeHosts(group);
         }
         if (!whenReleased(group).isDone()) {
             throw new IOException("the state machine of group " + group + " has not returned yet");
@@ -233,6 +260,7 @@ final class HostedReplicas<R> {
         if (node == null) {
             return false;
         }
+        storeHosts(group);
         if (node.isRemoved()) {
             catalog.remove(describe(group));
             deleteUnlisted(group);
@@ -257,6 +285,11 @@ final class HostedReplicas<R> {
             if (opener.leadership().isDraining()) {
                 prompt();
             }
+        }
+
+        @Override
+        public void onMembershipChanged(Membership membership) {
+            prompt();
         }
 
         @Override

@@ -38,7 +38,7 @@ public final class RaftHost<R> implements AutoCloseable {
     private static final int OPERATIONS_MAX = 32;
 
     private final HostSettings settings;
-    private final HostRuntime<R> runtime;
+    final HostRuntime<R> runtime;
     private final HostedReplicas<R> replicas;
     private final GroupCoordinator coordinator;
     private final TaskWindow operations;

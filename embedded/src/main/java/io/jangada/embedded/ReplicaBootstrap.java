@@ -37,7 +37,8 @@ record ReplicaBootstrap(
     @Override
     public void open(Host<IOException> host) throws IOException {
         host.open(this);
-        directory.markLive(record);
+        // A crash may have kept the id of a forced group from the catalog.
+        directory.markLive(record.withClusterId(host.storage().identity().clusterId()));
         host.connect(
                 List.of(settings.listen()),
                 record.initialCluster(),

@@ -54,16 +54,12 @@ record ReplicaMove(HostCalls calls, RaftNode<?> node, CatalogEntry own, String f
             throw invalid("already has a replica on host %s", to);
         }
         ServerId present = entry.record().memberId();
-        boolean usable =
-                target.running()
-                        && (source == NONE || entry.replaces() == source)
-                        && (listed == NONE
-                                ? !node.node().isRemoved(present)
-                                : listed == present.value());
+        // A target that is not listed may be about to become a voter through another move.
+        boolean usable = target.running() && !node.node().isRemoved(present);
         CompletableFuture<Long> started =
-                usable
-                        ? CompletableFuture.completedFuture(present.value())
-                        : remove(listed).thenCompose(none -> startReplica(entry, source));
+                remove(usable && listed == present.value() ? NONE : listed)
+                        .thenCompose(none ->
+                                usable ? adopt(entry, source) : startReplica(entry, source));
         return GroupCoordinator.withEffect(
                 started.thenCompose(id -> node.addMember(id, PeerUrls.toAddress(to)))
                         .thenCompose(added -> handOver(source))
@@ -78,6 +74,14 @@ record ReplicaMove(HostCalls calls, RaftNode<?> node, CatalogEntry own, String f
                 .mapToLong(member -> member.getKey().value())
                 .findFirst()
                 .orElse(NONE);
+    }
+
+    /** The target's entry must name the source, or this move could not be repeated. */
+    private CompletableFuture<Long> adopt(CatalogEntry target, long source) {
+        long id = target.record().memberId().value();
+        return source == NONE || target.replaces() == source
+                ? CompletableFuture.completedFuture(id)
+                : calls.call(to, Step.ADOPT, target.withReplaces(source)).thenApply(adopted -> id);
     }
 
     /** The id is random, because no host knows all the ids that were ever proposed. */

@@ -169,4 +169,20 @@ final class HostedMemberTest {
         assertThat(proposed).isNotDone();
         assertThat(leader.member.queueDepths().recentBytes()).isPositive();
     }
+
+    @Test
+    void batchFromTheCacheExceedsTheApplyLimitByAtMostOneCommand() {
+        cluster.applyBytesMax = 15_000;
+        VirtualMember follower = cluster.restart(cluster.follower());
+        cluster.run(SECOND);
+        follower.applying = false;
+        for (int i = 0; i < 8; i++) {
+            assertThat(cluster.leader().member.propose(ADD_ONE)).isNotDone();
+        }
+        cluster.run(SECOND);
+        assertThat(follower.member.queueDepths().applyBytes())
+                .isBetween(15_000L, 15_000L + ADD_ONE.size());
+        follower.applying = true;
+        expectAppliedAndAllReturned(8);
+    }
 }

@@ -13,9 +13,16 @@ import java.util.List;
  *
  * @param key identifies the replica on this host, and is never reused; 0 if there was none
  * @param replaces the id of the member that this replica is moved from, or 0
- * @param record a tombstone's lists the members that the replica knew last
+ * @param record lists the members at the replica's creation
+ * @param hosts the URLs of the group's hosts that the replica knew last
  */
-public record CatalogEntry(long group, long key, State state, long replaces, ClusterRecord record) {
+public record CatalogEntry(
+        long group,
+        long key,
+        State state,
+        long replaces,
+        ClusterRecord record,
+        List<String> hosts) {
     public static final int BYTES_MAX = 60_000;
 
     private static final String HEADER = "jangada replica 1";
@@ -38,17 +45,18 @@ public record CatalogEntry(long group, long key, State state, long replaces, Clu
     }
 
     public static CatalogEntry absent(long group) {
-        return new CatalogEntry(group, 0, State.ABSENT, 0, NO_RECORD);
+        return new CatalogEntry(group, 0, State.ABSENT, 0, NO_RECORD, List.of());
     }
 
     static CatalogEntry damaged(long group, long key) {
-        return new CatalogEntry(group, key, State.DAMAGED, 0, NO_RECORD);
+        return new CatalogEntry(group, key, State.DAMAGED, 0, NO_RECORD, List.of());
     }
 
     /** A replica to reserve, on a host whose entry has {@code expectedKey}. */
     public static CatalogEntry wanted(
             long group, long expectedKey, long replaces, ClusterRecord record) {
-        return new CatalogEntry(group, expectedKey, State.RESERVED, replaces, record);
+        return new CatalogEntry(
+                group, expectedKey, State.RESERVED, replaces, record, hostsOf(record.addresses()));
     }
 
     public boolean hasReplica() {
@@ -72,33 +80,44 @@ public record CatalogEntry(long group, long key, State state, long replaces, Clu
         return isOf(other.record.clusterId()) && record.memberId().equals(other.record.memberId());
     }
 
-    /** The URLs of the group's hosts. */
-    public List<String> hosts() {
-        return record.knownMembers().stream().map(member -> member.peerUrls().getFirst()).toList();
+    private static List<String> hostsOf(Addresses members) {
+        return members.urls().values().stream().map(List::getFirst).toList();
     }
 
     public CatalogEntry withMembers(Addresses members) {
-        return with(
-                state,
-                ClusterRecord.of(
-                        record.name(),
-                        record.clusterId(),
-                        record.memberId(),
-                        record.initialCluster(),
-                        record.mode(),
-                        members));
+        return withHosts(hostsOf(members));
+    }
+
+    public CatalogEntry withClusterId(long clusterId) {
+        return with(state, record.withClusterId(clusterId));
+    }
+
+    public CatalogEntry withReplaces(long source) {
+        return new CatalogEntry(group, key, state, source, record, hosts);
+    }
+
+    CatalogEntry withHosts(List<String> next) {
+        return new CatalogEntry(group, key, state, replaces, record, next);
     }
 
     CatalogEntry with(State next, ClusterRecord nextRecord) {
-        return new CatalogEntry(group, key, next, replaces, nextRecord);
+        return new CatalogEntry(group, key, next, replaces, nextRecord, hosts);
     }
 
     CatalogEntry withKey(long next) {
-        return new CatalogEntry(group, next, state, replaces, record);
+        return new CatalogEntry(group, next, state, replaces, record, hosts);
     }
 
     public String encode() {
-        String fields = group + " " + key + " " + state + " " + replaces;
+        String fields =
+                group
+                        + " "
+                        + key
+                        + " "
+                        + state
+                        + " "
+                        + replaces
+                        + (hosts.isEmpty() ? "" : " " + String.join(" ", hosts));
         return String.join(
                 "\n",
                 HEADER,
@@ -126,7 +145,8 @@ public record CatalogEntry(long group, long key, State state, long replaces, Clu
                     Long.parseLong(fields[1]),
                     State.valueOf(fields[2]),
                     Long.parseLong(fields[3]),
-                    LibraryRecords.decode(lines[3]));
+                    LibraryRecords.decode(lines[3]),
+                    List.of(fields).subList(4, fields.length));
         } catch (IllegalArgumentException
                 | IllegalStateException
                 | IndexOutOfBoundsException invalid) {

@@ -160,10 +160,13 @@ public final class GroupCatalog {
             throw new ConflictException(group, "already exists, and has moved to other hosts");
         }
         if (present.key() != wanted.key() || present.isSameMember(wanted)) {
-            throw new ConflictException(
-                    group, "has changed since the request was made; call again");
+            throw changed(group);
         }
         requireRoom(group);
+    }
+
+    private static ConflictException changed(long group) {
+        return new ConflictException(group, "has changed since the request was made; call again");
     }
 
     private static ConflictException duplicate(CatalogEntry present) {
@@ -253,19 +256,42 @@ public final class GroupCatalog {
     /** Records that the replica has storage. It must not send a message before this returns. */
     public void markLive(long group, ClusterRecord record) throws IOException {
         CatalogEntry present = Objects.requireNonNull(replicas.get(group));
-        CatalogEntry live = present.with(State.LIVE, record);
-        if (!live.equals(present)) {
-            store(live);
+        update(present.with(State.LIVE, record));
+    }
+
+    /** Records the hosts that a live replica knows now. */
+    public void setHosts(long group, List<String> hosts) throws IOException {
+        CatalogEntry present = get(group);
+        if (present.isLive()) {
+            update(present.withHosts(hosts));
         }
     }
 
-    /** Leaves a tombstone for the replica {@code seen}, unless another has taken its place. */
+    /** Records which member the replica {@code seen} replaces from now on. */
+    public void setReplaces(CatalogEntry seen) throws IOException {
+        requireReserved(seen);
+        update(get(seen.group()).withReplaces(seen.replaces()));
+    }
+
+    private void update(CatalogEntry entry) throws IOException {
+        if (!entry.equals(get(entry.group()))) {
+            store(entry);
+        }
+    }
+
+    /**
+     * Leaves a tombstone for the replica {@code seen}, unless another has taken its place. Throws
+     * if it has become live since, because it may be a voter by now.
+     */
     public void remove(CatalogEntry seen) throws IOException {
         CatalogEntry present = get(seen.group());
         if (present.hasReplica()
                 && present.key() == seen.key()
                 && (!present.hasRecord() || present.isSameMember(seen))) {
-            store(present.with(State.REMOVED, seen.record()));
+            if (seen.state() == State.RESERVED && present.isLive()) {
+                throw changed(seen.group());
+            }
+            store(present.with(State.REMOVED, seen.record()).withHosts(seen.hosts()));
         }
     }
 
@@ -273,13 +299,14 @@ public final class GroupCatalog {
      * Leaves a tombstone for the group, also if its creation has yet to arrive. A group with
      * another cluster id stays.
      */
-    public void delete(long group, ClusterRecord record) throws IOException {
-        CatalogEntry present = get(group);
+    public void delete(CatalogEntry seen) throws IOException {
+        CatalogEntry present = get(seen.group());
+        CatalogEntry tombstone = present.with(State.DELETED, seen.record()).withHosts(seen.hosts());
         if (present.state() == State.ABSENT) {
-            store(present.with(State.DELETED, record).withKey(lastKey.incrementAndGet()));
+            store(tombstone.withKey(lastKey.incrementAndGet()));
         } else if (present.state() != State.DELETED
-                && (!present.hasRecord() || present.isOf(record.clusterId()))) {
-            store(present.with(State.DELETED, record));
+                && (!present.hasRecord() || present.isOf(seen.record().clusterId()))) {
+            store(tombstone);
         }
     }
 

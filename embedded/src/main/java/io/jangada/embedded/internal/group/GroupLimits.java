@@ -35,6 +35,9 @@ public final class GroupLimits {
     private static final int READS_MAX = 16_384;
     private static final int FRAMES_MAX = 1024;
 
+    /** So many full apply queues take a sixteenth of the budget. */
+    private static final int STUCK_GROUPS_MAX = 256;
+
     // The log between two snapshots costs disk, time at a start, and heap for its index.
     private static final long SNAPSHOT_AFTER_BYTES = 32 << 20;
     private static final long KEEP_BYTES = 4 << 20;
@@ -99,7 +102,7 @@ public final class GroupLimits {
                 config.commandBytesMax(),
                 Math.min(config.framesMax(), FRAMES_MAX),
                 config.frameBytesMax(),
-                config.applyBytesMax(),
+                Math.min(config.applyBytesMax(), budgetBytes / 16 / STUCK_GROUPS_MAX),
                 config.applyLagMax(),
                 config.requestTimeout(),
                 0,

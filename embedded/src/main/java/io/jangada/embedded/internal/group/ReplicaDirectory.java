@@ -3,7 +3,10 @@ package io.jangada.embedded.internal.group;
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.Inspection;
 import io.jangada.node.storage.Limits;
+import io.jangada.node.storage.ReadOnlyDisk;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -92,6 +95,21 @@ public final class ReplicaDirectory extends LibraryDirectory {
             } finally {
                 released.complete(null);
             }
+        }
+    }
+
+    /**
+     * Returns the cluster id in the files of a closed replica, or the entry's if they are
+     * unreadable. The two differ after a crash while a new group was forced.
+     */
+    public long readClusterId() {
+        CatalogEntry entry = storage.catalog().get(group);
+        Path member = path.resolve(MEMBER);
+        try (Disk disk = ReadOnlyDisk.open(member, (file, bytes) -> {})) {
+            Identity identity = Inspection.of(disk, null, false).identity();
+            return identity == null ? entry.record().clusterId() : identity.clusterId();
+        } catch (IOException unreadable) {
+            return entry.record().clusterId();
         }
     }
 }

@@ -33,7 +33,7 @@ class GroupCatalogTest {
                     catalog -> catalog.remove(catalog.get(7)),
                     catalog -> catalog.reserve(JOINER),
                     catalog -> catalog.markLive(7, JOINER.record()),
-                    catalog -> catalog.delete(7, JOINER.record()),
+                    catalog -> catalog.delete(JOINER),
                     catalog -> catalog.reserveRestored(7, RESTORED),
                     catalog -> catalog.markLive(7, RESTORED));
 
@@ -108,7 +108,7 @@ class GroupCatalogTest {
                     .hasMessageContaining("deleted or lost");
         }
         GroupCatalog overtaken = after(0);
-        overtaken.delete(7, FOUNDER.record());
+        overtaken.delete(FOUNDER);
         assertThatThrownBy(() -> overtaken.reserve(FOUNDER)).hasMessageContaining("was deleted");
     }
 
@@ -126,10 +126,10 @@ class GroupCatalogTest {
         CatalogEntry first = after(2).get(7);
         GroupCatalog catalog = after(LIFE.size());
         catalog.remove(first);
-        catalog.delete(7, first.record());
+        catalog.delete(first);
         assertThat(catalog.get(7).state()).isEqualTo(State.LIVE);
 
-        catalog.delete(7, RESTORED);
+        catalog.delete(catalog.get(7));
         assertThatThrownBy(() -> catalog.reserveRestored(7, RESTORED))
                 .hasMessageContaining("withToken");
     }
@@ -159,5 +159,13 @@ class GroupCatalogTest {
         catalog.remove(catalog.get(9));
         assertThatThrownBy(() -> catalog.reserve(founder(10)))
                 .hasMessageContaining("limit of 3 group ids");
+    }
+
+    @Test
+    void removalOfAReservationSparesTheReplicaOnceItIsLive() throws IOException {
+        CatalogEntry reserved = after(4).get(7);
+        GroupCatalog catalog = after(5);
+        assertThatThrownBy(() -> catalog.remove(reserved)).hasMessageContaining("has changed");
+        assertThat(open().get(7).state()).isEqualTo(State.LIVE);
     }
 }

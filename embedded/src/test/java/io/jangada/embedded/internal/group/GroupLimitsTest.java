@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.node.Config;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
@@ -44,5 +45,22 @@ final class GroupLimitsTest {
         assertThat(limits.fit(defaults).blackBoxBytes()).isZero();
         assertThat(limits.fit(defaults).snapshots().bytes()).isEqualTo(32 << 20);
         assertThat(limits.fit(defaults.withSnapshots(chosen)).snapshots()).isEqualTo(chosen);
+    }
+
+    @Test
+    void stuckGroupsLeaveAnotherItsWholeApplyQueue() {
+        for (long budget : List.of(64L << 20, 256L << 20, 4L << 30)) {
+            GroupLimits limits = new GroupLimits(budget);
+            long queueBytes =
+                    limits.fit(Config.of(new ServerId(1), Members.NONE, Settings.of(100, 1000)))
+                            .applyBytesMax();
+            for (int group = 0; group < limits.groupsMax() / 2; group++) {
+                MemberBudget member = new MemberBudget(limits.budget());
+                member.open();
+                member.unapplied.charge(group < 256 ? queueBytes + (8 << 10) : 0);
+            }
+            assertThat(new MemberBudget(limits.budget()).unapplied.roomBytes())
+                    .isGreaterThanOrEqualTo(queueBytes);
+        }
     }
 }

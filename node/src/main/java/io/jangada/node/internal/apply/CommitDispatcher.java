@@ -147,7 +147,12 @@ public final class CommitDispatcher<R> {
     }
 
     private long batchBytesMax() {
-        return Math.clamp(account.roomBytes(), 1, BATCH_BYTES_MAX);
+        // The limit of a member that shares its memory may be far below one batch.
+        long room =
+                account.isShared()
+                        ? Math.min(account.roomBytes(), config.applyBytesMax() - unappliedBytes)
+                        : BATCH_BYTES_MAX;
+        return Math.clamp(room, 1, BATCH_BYTES_MAX);
     }
 
     public boolean holdsEntriesBack() {
