@@ -25,6 +25,7 @@ final class HostsWorkload {
         Scene light = scene.withClients(Math.min(2, scene.load().clients()));
         World<Result> damaged = group(light, seedOf(scene, 1), 15 * SECOND, hosts);
         World<Result> stuck = group(light, seedOf(scene, 2), 30 * SECOND, hosts);
+        Features.of(first).alwaysUseLeases();
         Features.of(damaged).vary(Variant.LOG_DAMAGE);
         Features.of(stuck).keepOnHeap();
         Features.of(first).shareHosts(hosts, List.of(damaged, stuck));

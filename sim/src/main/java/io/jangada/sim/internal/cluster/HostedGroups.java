@@ -71,6 +71,9 @@ public final class HostedGroups {
                 ACCIDENT_INTERVAL_NANOS_MAX,
                 () -> machines.get(choice.below(machines.size())).injectAccident());
         stallApply(groups.getLast(), choice);
+        Choice load = first.choice("host load");
+        machines.forEach(machine ->
+                first.repeatDuringFaults(load, ACCIDENT_INTERVAL_NANOS_MAX, machine::changeLoad));
         first.runFaultPhase();
         if (!hasViolation()) {
             heal();

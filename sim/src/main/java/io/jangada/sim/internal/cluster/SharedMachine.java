@@ -1,7 +1,11 @@
 package io.jangada.sim.internal.cluster;
 
+import io.jangada.node.Clock;
 import io.jangada.node.Part;
+import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.budget.TimerLoad;
 import io.jangada.node.internal.sharedlog.SharedLog;
+import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Opening;
@@ -40,6 +44,14 @@ final class SharedMachine {
         DAMAGE
     }
 
+    /** A member takes its host's budget from its clock. */
+    private record HostClock(Clock time, HostBudget budget) implements PartScheduler {
+        @Override
+        public long now() {
+            return time.now();
+        }
+    }
+
     private final SimWorld<?> world;
     private final List<SimHost<?>> replicas;
     private final TreeSet<Long> keys = new TreeSet<>();
@@ -52,6 +64,10 @@ final class SharedMachine {
     private boolean crashesInCheckpoint;
     private boolean crashesInFsync;
     private boolean lostBothCopies;
+    private HostBudget budget = newBudget();
+
+    /** The awake members of groups that are not simulated. */
+    private int othersAwake;
 
     /**
      * @param world the first group, to which the machine reports
@@ -69,6 +85,28 @@ final class SharedMachine {
         this.disk = new SimDisk(faults, this::scheduleCompletion, faults.choice());
         this.damage = new SharedLogDamage(choice);
         replicas.forEach(replica -> replica.shared = this);
+    }
+
+    private static HostBudget newBudget() {
+        return new HostBudget(64 << 20, 64 << 20, 64 << 20);
+    }
+
+    Clock withBudget(Clock time) {
+        return new HostClock(time, budget);
+    }
+
+    /** Slows the members' timers as a busy host does, or returns them to their full pace. */
+    void changeLoad() {
+        int slowdown = choice.happens(0.5) ? 1 : (int) choice.spread(2, 24);
+        setOthersAwake(slowdown * TimerLoad.MEMBERS_AT_FULL_PACE);
+        if (slowdown > 1) {
+            count(HostCase.TIMERS_SLOWED);
+        }
+    }
+
+    private void setOthersAwake(int members) {
+        budget.timers.addAwake(members - othersAwake);
+        othersAwake = members;
     }
 
     private void scheduleCompletion(long nanos, Runnable work) {
@@ -206,6 +244,8 @@ final class SharedMachine {
         log = null;
         threads.forEach(SharedLogThread::stop);
         threads.clear();
+        budget = newBudget();
+        othersAwake = 0;
         disk.killed();
         for (SimHost<?> replica : replicas) {
             replica.endMember();
@@ -280,6 +320,7 @@ final class SharedMachine {
 
     void heal() {
         faults.heal();
+        setOthersAwake(0);
         crashesInCheckpoint = false;
         crashesInFsync = false;
         restartIfLogFailed();

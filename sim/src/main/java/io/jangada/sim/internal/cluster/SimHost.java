@@ -369,6 +369,9 @@ public final class SimHost<R> {
         Transport transport =
                 new SimTransport(world.handshakes().start(id, storage.identity().incarnation()));
         Clock time = () -> clock.read(world.now());
+        if (shared != null) {
+            time = shared.withBudget(time);
+        }
         Stop stop = new StopHandler();
         Member.Wakes wakes =
                 new Member.Wakes(

@@ -93,7 +93,9 @@ public final class ProgressCheck implements Extension {
 
     private void observe(SimHost<?> host, Observed seen, Status status, Input input) {
         seen.appliedIndex = Math.max(seen.appliedIndex, status.lastApplied());
-        if (input instanceof Input.Tick(long now)) {
+        if (input instanceof Input.Tick(long coreTime)) {
+            // The rules keep real time while a hosted core's clock is slowed or stopped.
+            long now = world.isHosted() ? host.clock.read(world.now()) : coreTime;
             seen.tickNanos = now;
             seen.stalledTicks = host.isApplyStalled() ? seen.stalledTicks + 1 : 0;
             if (seen.commits.isEmpty() || now - seen.sampledAtNanos >= timeoutNanos) {
