@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The client ports that a client knows, and its calls to them. The client's event loop owns it. */
 final class RemoteCluster {
@@ -21,6 +22,7 @@ final class RemoteCluster {
     final String name;
     final List<String> seeds;
     final ClientChannels channels;
+    final AtomicLong bytesInFlight = new AtomicLong();
 
     private final PeerUrls urls;
     private final LinkedHashMap<String, Address> known = new LinkedHashMap<>(16, 0.75f, true);

@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.embedded.internal.remote.ClientResponse;
+import io.jangada.embedded.internal.remote.SendWindow;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.RequestTracker;
 import io.jangada.node.session.SessionId;
@@ -24,6 +25,11 @@ final class RemoteGroup {
 
     private final RemoteCluster cluster;
     private final long id;
+
+    // Separate, because a group that takes no commands may still answer queries.
+    private final SendWindow commands;
+    private final SendWindow queries;
+
     private ClientResponse.Route route = new ClientResponse.Route(0, List.of());
 
     /** The position in the route of the member in use; at its end, all have failed. */
@@ -37,6 +43,20 @@ final class RemoteGroup {
     RemoteGroup(RemoteCluster cluster, long id) {
         this.cluster = cluster;
         this.id = id;
+        this.commands = new SendWindow(cluster.bytesInFlight);
+        this.queries = new SendWindow(cluster.bytesInFlight);
+    }
+
+    SendWindow.Permit enqueue(ClientRequest request) {
+        return (request.kind() == ClientRequest.Kind.PROPOSE ? commands : queries)
+                .enqueue(request.payload().size());
+    }
+
+    /** A task of its own, so that requests that end together do not start each other. */
+    void releaseAfter(CompletableFuture<?> attempt, SendWindow.Permit permit) {
+        var unused =
+                attempt.whenCompleteAsync(
+                        (response, failure) -> permit.release(), cluster.channels.loop());
     }
 
     private @Nullable String current() {

@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.embedded.internal.remote.ClientResponse;
+import io.jangada.embedded.internal.remote.SendWindow;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.RequestTracker;
 import io.jangada.node.session.SessionLimits;
@@ -30,6 +31,7 @@ final class RemoteRequest {
 
     private @Nullable RetryLoop<ClientResponse.Success> retries;
     private @Nullable Slot slot;
+    private @Nullable CompletableFuture<?> lastAttempt;
     private boolean mayBeApplied;
 
     RemoteRequest(RemoteGroup group, ClientRequest request) {
@@ -38,8 +40,22 @@ final class RemoteRequest {
     }
 
     CompletableFuture<ClientResponse.Success> run(Duration timeout, RetryLoop.Policy policy) {
-        return RetryLoop.run(timeout, policy, this::attempt)
-                .whenComplete((response, failure) -> releaseSlot());
+        SendWindow.Permit permit = group.enqueue(request);
+        return RetryLoop.<ClientResponse.Success>run(
+                        timeout,
+                        policy,
+                        loop -> {
+                            retries = loop;
+                            return permit.granted().thenCompose(granted -> attempt(loop));
+                        })
+                .whenComplete((response, failure) -> {
+                    releaseSlot();
+                    if (lastAttempt == null) {
+                        permit.release();
+                    } else {
+                        group.releaseAfter(lastAttempt, permit);
+                    }
+                });
     }
 
     void abort(RaftException failure) {
@@ -48,7 +64,6 @@ final class RemoteRequest {
 
     private CompletableFuture<ClientResponse.Success> attempt(
             RetryLoop<ClientResponse.Success> loop) {
-        retries = loop;
         CompletableFuture<ClientResponse.Success> response;
         if (request.kind() == ClientRequest.Kind.PROPOSE) {
             CompletableFuture<RequestTracker> session =
@@ -62,6 +77,7 @@ final class RemoteRequest {
             response =
                     group.target().thenCompose(port -> group.call(port, request, attemptTimeout));
         }
+        lastAttempt = response;
         return response.exceptionallyCompose(
                 thrown -> CompletableFuture.failedFuture(onFailure(RetryLoop.unwrap(thrown))));
     }

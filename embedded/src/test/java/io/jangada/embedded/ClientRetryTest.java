@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** A client against scripted ports, for sequences that a real cluster produces only by chance. */
 @Timeout(120)
@@ -50,7 +51,7 @@ final class ClientRetryTest {
         return new ClientCallServer(
                 PeerUrls.parse("http://" + port),
                 null,
-                1 << 20,
+                32 << 20,
                 bytes -> {
                     try {
                         ClientRequest request = ClientRequest.decode(bytes);
@@ -109,5 +110,34 @@ final class ClientRetryTest {
             }
             assertThat(client.query(WordCounts.COUNT, "").join()).isEqualTo(1);
         }
+    }
+
+    @Test
+    void repeatsOnlyTheHeadOfABurstAndLetsQueriesAndOtherGroupsPass() throws IOException {
+        String large = "x".repeat(256 << 10);
+        AtomicLong attempts = new AtomicLong();
+        List<CompletableFuture<RaftOutcome<Long>>> stuck;
+        try (var _ =
+                        serve(
+                                first,
+                                request -> {
+                                    if (request.group() == 1
+                                            && request.kind() == ClientRequest.Kind.PROPOSE) {
+                                        attempts.incrementAndGet();
+                                        return LOST;
+                                    }
+                                    return result(1);
+                                });
+                var client = WordCounts.client(first).build()) {
+            stuck = Stream.generate(() -> client.propose(1, large)).limit(12).toList();
+            Await.until(() -> attempts.get() >= 12);
+            assertThat(client.query(1, WordCounts.COUNT, "").join()).isEqualTo(1);
+            assertThat(Stream.generate(() -> client.propose(2, large)).limit(6).toList())
+                    .allMatch(outcome -> outcome.join().orElseThrow() == 1);
+        }
+        assertThat(stuck.subList(0, 4))
+                .allMatch(outcome -> outcome.join() instanceof RaftOutcome.Unknown);
+        assertThat(stuck.subList(4, 12))
+                .allMatch(outcome -> outcome.join() instanceof RaftOutcome.Rejected);
     }
 }
