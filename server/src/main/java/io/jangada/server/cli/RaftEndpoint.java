@@ -41,10 +41,7 @@ final class RaftEndpoint {
             description = "Peer address of one member (default: JANGADA_RAFT_ENDPOINT).")
     private @Nullable String endpoint;
 
-    @Option(
-            names = "--group",
-            paramLabel = "ID",
-            description = "The group, if the endpoint is a RaftHost.")
+    @Option(names = "--group", paramLabel = "ID", description = "The group at a RaftHost.")
     private @Nullable Long group;
 
     @Option(
@@ -124,7 +121,7 @@ final class RaftEndpoint {
                         kind.onlyReports() ? REPORT_TIMEOUT_SECONDS : CHANGE_TIMEOUT_SECONDS);
         checkFormat();
         require(seconds > 0, "--timeout must be positive, was " + seconds);
-        require(group == null || group >= 0, "--group must be at least 0, was " + group);
+
         require(
                 group != null
                         || (kind != AdminRequest.Kind.MOVE
@@ -144,14 +141,15 @@ final class RaftEndpoint {
                 new AdminRequest(
                         kind,
                         cluster,
-                        Objects.requireNonNullElse(group, ClientRequest.NO_GROUP),
+                        Objects.requireNonNullElse(group(), ClientRequest.NO_GROUP),
                         arguments);
         new AdminCaller(address, tls, Duration.ofSeconds(seconds), NettyPeerSockets::new)
                 .call(request.encode(), responses);
     }
 
-    boolean hasGroup() {
-        return group != null;
+    @Nullable Long group() throws IOException {
+        require(group == null || group >= 0, "--group must be at least 0, was " + group);
+        return group;
     }
 
     boolean printsJson() {

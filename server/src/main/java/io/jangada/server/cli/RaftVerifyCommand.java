@@ -26,8 +26,8 @@ import java.util.concurrent.Callable;
         name = "verify",
         description = {
             "Checks a backup or the directory of a stopped RaftNode, without changing it.",
-            "With --group in place of PATH, a running RaftHost checks its replica, which is closed"
-                    + " meanwhile."
+            "With --group, PATH is the directory of a stopped RaftHost. Without PATH, a running"
+                    + " RaftHost checks its replica, which is closed meanwhile."
         },
         footer =
                 "Exit status: 0 if the data is intact; 1 if it is corrupt; 2 for a usage error or"
@@ -60,15 +60,19 @@ public final class RaftVerifyCommand implements Callable<Integer> {
     }
 
     private AdminRow verify() throws IOException {
-        if ((path != null) == endpoint.hasGroup()) {
+        Long group = endpoint.group();
+        if (path == null && group == null) {
             throw new IOException(
                     "give either a PATH, or the --group and --endpoint of a running RaftHost");
         }
         if (path == null) {
             return endpoint.fetch(AdminRequest.Kind.VERIFY).getFirst();
         }
-        if (Files.isDirectory(path)) {
-            DirectoryReport report = OfflineTools.verify(path);
+        if (group != null || Files.isDirectory(path)) {
+            DirectoryReport report =
+                    group == null
+                            ? OfflineTools.verify(path)
+                            : OfflineTools.verifyGroup(path, group);
             return AdminRow.ofVerification(report.isSound(), report);
         }
         BackupReport report = OfflineTools.verifyBackup(path);

@@ -168,6 +168,10 @@ final class RaftCommandTest {
             assertThat(second.groups()).containsExactly(7L, 8L);
             Await.until(() -> second.group(8).status().isLeader());
         }
+        assertThat(raft(0, "verify --group 7 @b")).contains("test.7");
+        assertThat(raft(2, "verify --group 7 @a")).contains("no usable replica");
+        assertThat(raft(2, "verify --group 7 @backup")).contains("backup");
+        assertThat(raft(2, "verify --group -1 @b")).contains("at least 0");
     }
 
     @Test
