@@ -108,6 +108,16 @@ public final class HeartbeatMonitor implements Transport {
     }
 
     @Override
+    public boolean detectsSilentPeers() {
+        return transport.detectsSilentPeers();
+    }
+
+    @Override
+    public boolean isUnreachable(ServerId peer) {
+        return transport.isUnreachable(peer);
+    }
+
+    @Override
     public void close() {
         transport.close();
     }
