@@ -41,12 +41,15 @@ final class ReplicaDisk implements SparseDisk {
             case Operation.Write write -> appender.submit(writes, write, done);
             case Operation.Read read -> {
                 try {
-                    writes.makeVisible(read.file());
+                    writes.read(
+                            read.file(),
+                            () -> {
+                                files.submit(read, done);
+                                return read;
+                            });
                 } catch (IOException failure) {
                     done.done(failure);
-                    return;
                 }
-                files.submit(read, done);
             }
         }
     }
@@ -58,20 +61,17 @@ final class ReplicaDisk implements SparseDisk {
 
     @Override
     public long size(String file) throws IOException {
-        writes.makeVisible(file);
-        return files.size(file);
+        return writes.read(file, () -> files.size(file));
     }
 
     @Override
     public int read(String file, long position, ByteBuffer target) throws IOException {
-        writes.makeVisible(file);
-        return files.read(file, position, target);
+        return writes.read(file, () -> files.read(file, position, target));
     }
 
     @Override
     public int readUncached(String file, long position, ByteBuffer target) throws IOException {
-        writes.makeVisible(file);
-        return files.readUncached(file, position, target);
+        return writes.read(file, () -> files.readUncached(file, position, target));
     }
 
     private void beforeChange(String file) throws IOException {

@@ -108,14 +108,23 @@ final class ReplicaWrites {
         records.subList(0, count).clear();
     }
 
-    /** Lets a read of {@code file} see the acknowledged writes. */
-    void makeVisible(String file) throws IOException {
-        if (lastLsn(file) != 0) {
-            synchronized (io) {
-                List<RedoRecord> unwritten = recordsFrom(visible);
-                write(unwritten, /* fsync= */ false);
-                visible += unwritten.size();
-            }
+    interface FileRead<T> {
+        T run() throws IOException;
+    }
+
+    /**
+     * Runs a read of {@code file} that sees the acknowledged writes. It excludes a flush, which
+     * repeats older writes before those that have replaced them.
+     */
+    <T> T read(String file, FileRead<T> read) throws IOException {
+        if (lastLsn(file) == 0) {
+            return read.run();
+        }
+        synchronized (io) {
+            List<RedoRecord> unwritten = recordsFrom(visible);
+            write(unwritten, /* fsync= */ false);
+            visible += unwritten.size();
+            return read.run();
         }
     }
 

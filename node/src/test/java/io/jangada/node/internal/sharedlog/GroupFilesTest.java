@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.node.internal.thread.PartThreads;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -131,5 +133,31 @@ class GroupFilesTest {
         ByteBuffer bytes = ByteBuffer.allocate(8);
         disk.readUncached(file, position, bytes);
         return bytes.getLong(0);
+    }
+
+    @Test
+    void flushWaitsForAReadOfAFileThatItRewrites(@TempDir Path root) throws Exception {
+        try (Disk disk = new GroupFiles(2).open(root)) {
+            disk.create("count", 8);
+            ReplicaWrites writes = new ReplicaWrites(1, disk);
+            Disk.Piece piece = new Disk.Piece(0, ByteBuffer.allocate(8).putLong(0, 7));
+            writes.acknowledge(
+                    RedoRecord.of(1, new Disk.Operation.Write("count", List.of(piece))),
+                    "count",
+                    1);
+            FutureTask<Long> flush = new FutureTask<>(writes::flush);
+            boolean flushedMeanwhile =
+                    writes.read(
+                            "count",
+                            () -> {
+                                Thread checkpoint = Thread.ofPlatform().start(flush);
+                                Await.until(() ->
+                                        flush.isDone()
+                                                || checkpoint.getState() == Thread.State.BLOCKED);
+                                return flush.isDone();
+                            });
+            assertThat(flushedMeanwhile).isFalse();
+            assertThat(flush.get()).isOne();
+        }
     }
 }
