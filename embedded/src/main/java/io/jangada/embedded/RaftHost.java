@@ -3,6 +3,7 @@ package io.jangada.embedded;
 import io.jangada.embedded.internal.group.TaskWindow;
 import io.jangada.transport.Addresses;
 
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
