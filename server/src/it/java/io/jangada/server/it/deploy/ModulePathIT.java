@@ -39,6 +39,7 @@ final class ModulePathIT {
             module app {
                 requires io.jangada.client;
                 requires io.jangada.database;
+                requires io.jangada.embedded;
                 requires io.jangada.tls;
                 requires io.jangada.transport;
                 requires java.logging;
@@ -136,7 +137,8 @@ final class ModulePathIT {
     private static String libraries() throws IOException {
         Map<String, String> jars = new TreeMap<>();
         List<Path> candidates = new ArrayList<>(list(ROOT.resolve("client/target/lib")));
-        for (String module : List.of("raft", "kv", "node", "database", "transport", "client")) {
+        for (String module :
+                List.of("raft", "kv", "node", "database", "transport", "embedded", "client")) {
             candidates.addAll(list(ROOT.resolve(module).resolve("target")));
         }
         for (Path file : candidates) {
