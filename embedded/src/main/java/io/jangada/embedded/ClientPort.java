@@ -52,7 +52,7 @@ public final class ClientPort {
     }
 
     /**
-     * Listens on another {@code host:port} than the one that clients are told, such as {@code
+     * Listens on another {@code host:port} than the one advertised to clients, such as {@code
      * 0.0.0.0:7001}.
      */
     public ClientPort withListen(String listen) {

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A gRPC client sends no call to a member whose start is under way. */
+/** A gRPC client sends no call to a member that is still starting. */
 final class StartingServerTest {
     /** More polls than fit into the delay of a member that merely cannot serve. */
     private final AtomicInteger pollsLeft = new AtomicInteger(30);

@@ -64,7 +64,7 @@ public final class SharedLog implements AutoCloseable {
         appender = new RedoAppender(disk, health, ring, checkpointer, appendSignal);
     }
 
-    /** Opens a log without a witness, for a directory that nobody can swap. */
+    /** Opens a log without the check for a foreign or outdated directory. */
     public static SharedLog open(
             Disk disk,
             String owner,

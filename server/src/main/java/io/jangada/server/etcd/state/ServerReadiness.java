@@ -116,7 +116,7 @@ public final class ServerReadiness {
      * Whether the member has not served yet and makes progress, as of the last {@link #observe}.
      */
     public boolean isStarting() {
-        return startup.isUnderWay();
+        return startup.isStarting();
     }
 
     /**

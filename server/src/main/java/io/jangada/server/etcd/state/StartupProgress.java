@@ -3,7 +3,7 @@ package io.jangada.server.etcd.state;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells a start that is on its way from one that is over, or that an operator should hear about.
+ * Tracks whether a member is still starting: it does not serve yet, but it keeps making progress.
  * One thread observes, and any may ask.
  */
 final class StartupProgress {
@@ -17,7 +17,7 @@ final class StartupProgress {
     private long startNanos;
     private long progressNanos;
     private long highestPosition;
-    private volatile boolean underWay = true;
+    private volatile boolean starting = true;
 
     /**
      * @param settled whether the member can take calls, or has a fault to report
@@ -35,12 +35,12 @@ final class StartupProgress {
         if (settled
                 || nowNanos - progressNanos >= STALL_NANOS
                 || nowNanos - startNanos >= TOTAL_NANOS_MAX) {
-            underWay = false;
+            starting = false;
         }
     }
 
     /** Once false, this stays false. */
-    boolean isUnderWay() {
-        return underWay;
+    boolean isStarting() {
+        return starting;
     }
 }

@@ -14,7 +14,7 @@ final class StartupProgressTest {
 
     private boolean observe(boolean serves, long position, long elapsedNanos) {
         progress.observe(serves, position, START_NANOS + elapsedNanos);
-        return progress.isUnderWay();
+        return progress.isStarting();
     }
 
     @Test
