@@ -23,7 +23,10 @@ import java.util.Locale;
         })
 final class GroupsCommand extends BenchCommand {
     /** What the three members of a jraft group preallocate, with some room. */
-    private static final long JRAFT_GROUP_BYTES = 450 << 20;
+    private static final long JRAFT_GROUP_BYTES = 64 << 20;
+
+    /** Few groups have larger files. */
+    private static final long RATE_BASE_BYTES = 1 << 30;
 
     enum GroupRow {
         HOSTS,
@@ -89,7 +92,9 @@ final class GroupsCommand extends BenchCommand {
         }
         List<Figure> figures = new ArrayList<>();
         if (rows.contains(GroupRow.RATE)) {
-            folder.requireFreeBytes((double) busyGroups * JRAFT_GROUP_BYTES, "lower --busy-groups");
+            folder.requireFreeBytes(
+                    RATE_BASE_BYTES + (double) busyGroups * JRAFT_GROUP_BYTES,
+                    "lower --busy-groups");
             figures.addAll(folder.use(new GroupRateBench(busyGroups, seconds, warmUp)::run));
         }
         if (rows.contains(GroupRow.HOSTS)) {

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A JVM on this class path, so that its resources can be measured separately. The child responds to
@@ -25,6 +26,7 @@ import java.util.List;
 final class ChildJvm implements Closeable {
     private static final long EXIT_TIMEOUT_SECONDS = 15;
     private static final String READY = "ready";
+    private static final String FAILED = "failed: ";
     private static final Gson JSON = new Gson();
 
     /** The child's side. */
@@ -89,13 +91,24 @@ final class ChildJvm implements Closeable {
     private String readResponse() throws IOException {
         String line = responses.readLine();
         if (line == null) {
-            List<String> logLines = Files.readAllLines(log);
+            ExternalCommands.awaitExitOrKill(process, EXIT_TIMEOUT_SECONDS);
             throw new IOException(
-                    label
-                            + " failed: "
-                            + (logLines.isEmpty() ? "its log is empty" : logLines.getLast()));
+                    "%s exited with code %d; its last log message: %s"
+                            .formatted(
+                                    label, process.onExit().join().exitValue(), lastLogMessage()));
+        }
+        if (line.startsWith(FAILED)) {
+            throw new IOException(label + " " + line);
         }
         return line;
+    }
+
+    /** Skips the frames of a stack trace. */
+    private String lastLogMessage() throws IOException {
+        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+            return lines.filter(line -> !line.isBlank() && !line.startsWith("\t"))
+                    .reduce("none", (_, later) -> later);
+        }
     }
 
     long cpuNanos() {
@@ -123,9 +136,10 @@ final class ChildJvm implements Closeable {
         }
     }
 
-    /** Ends the child, with the reason as the last line of its log. */
+    /** Ends the child. The reason is its response, because other threads still write to the log. */
     static void fail(Exception cause) {
-        System.err.println(cause.getMessage());
+        new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8)
+                .println(FAILED + cause.toString().replace('\n', ' '));
         Runtime.getRuntime().halt(1);
     }
 }

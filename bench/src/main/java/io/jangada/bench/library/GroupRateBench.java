@@ -41,12 +41,13 @@ public record GroupRateBench(int groups, double seconds, double warmUpSeconds) {
                 rates.add(process.run(IN_FLIGHT, seconds).rate());
             }
             BenchOutput.progress(
-                    "%s, %d groups: %s commands/s; verified %,d"
+                    "%s, %d groups: %s commands/s; verified %,d, failed %,d"
                             .formatted(
                                     product.label,
                                     count,
                                     rates.stream().map(Math::round).toList(),
-                                    process.verify()));
+                                    process.verify(),
+                                    process.failures()));
         }
         RunDirectory.delete(directory);
         return rates;

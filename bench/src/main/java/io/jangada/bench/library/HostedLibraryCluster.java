@@ -1,6 +1,5 @@
 package io.jangada.bench.library;
 
-import io.jangada.bench.cluster.Polling;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.RaftOutcome;
 import io.jangada.raft.Bytes;
@@ -17,23 +16,30 @@ import java.util.stream.LongStream;
 /** Three hosts in this JVM, each with a replica of every group. */
 final class HostedLibraryCluster implements LibraryCluster {
     private final List<BenchHost> hosts = new ArrayList<>();
-    private final int groups;
-    private volatile List<RaftNode<Boolean>> leaders = List.of();
+    private final GroupLeaders<RaftNode<Boolean>> leaders;
 
     HostedLibraryCluster(int groups, Path directory) throws IOException {
-        this.groups = groups;
+
         List<String> addresses = BenchHost.freeAddresses();
         for (String address : addresses) {
             hosts.add(new BenchHost(directory.resolve("host" + hosts.size()), address, groups));
         }
         hosts.getFirst().createGroups(groups, addresses);
         hosts.forEach(BenchHost::awaitReady);
+        leaders =
+                new GroupLeaders<>(
+                        LongStream.rangeClosed(1, groups).mapToObj(this::replicas).toList(),
+                        replica -> replica.status().isLeader());
+    }
+
+    private List<RaftNode<Boolean>> replicas(long group) {
+        return hosts.stream().map(host -> host.group(group)).toList();
     }
 
     @Override
     public void propose(byte[] command, Consumer<@Nullable String> done) {
         var _ =
-                LibraryCluster.groupOf(command, leaders)
+                leaders.leaderFor(command)
                         .propose(Bytes.owned(command))
                         .whenComplete((outcome, failed) ->
                                 done.accept(
@@ -44,18 +50,8 @@ final class HostedLibraryCluster implements LibraryCluster {
     }
 
     @Override
-    public void locateLeader() {
-        leaders = LongStream.rangeClosed(1, groups).mapToObj(this::leaderOf).toList();
-    }
-
-    private RaftNode<Boolean> leaderOf(long group) {
-        return Polling.until(
-                "group " + group + " elected no leader",
-                () ->
-                        hosts.stream()
-                                .map(host -> host.group(group))
-                                .filter(replica -> replica.status().isLeader())
-                                .findFirst());
+    public boolean locateLeaders() {
+        return leaders.refresh();
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.jangada.bench.library;
 
 import io.jangada.bench.cluster.LoopbackPorts;
-import io.jangada.bench.cluster.Polling;
 import io.jangada.node.Config;
 import io.jangada.node.Node;
 import io.jangada.node.Outcome;
@@ -47,7 +46,7 @@ final class JangadaLibraryCluster implements LibraryCluster {
     private record BenchMember(Node<Boolean> node, CommandChecksum sum) {}
 
     private final List<BenchMember> members = new ArrayList<>();
-    private volatile Node<Boolean> leader;
+    private final GroupLeaders<Node<Boolean>> leaders;
 
     JangadaLibraryCluster(Path directory) throws IOException {
         SortedMap<ServerId, List<Address>> addresses = new TreeMap<>();
@@ -60,7 +59,10 @@ final class JangadaLibraryCluster implements LibraryCluster {
         for (ServerId id : VOTERS.voters()) {
             members.add(member(directory.resolve("jangada" + id), id, addresses));
         }
-        leader = members.getFirst().node();
+        leaders =
+                new GroupLeaders<>(
+                        List.of(members.stream().map(BenchMember::node).toList()),
+                        node -> node.status().role() == Standing.LEADER);
     }
 
     private static BenchMember member(
@@ -126,7 +128,8 @@ final class JangadaLibraryCluster implements LibraryCluster {
     @Override
     public void propose(byte[] command, Consumer<@Nullable String> done) {
         var _ =
-                leader.propose(Bytes.owned(command))
+                leaders.leaderFor(command)
+                        .propose(Bytes.owned(command))
                         .whenComplete((outcome, failed) -> done.accept(failureOf(outcome, failed)));
     }
 
@@ -142,15 +145,8 @@ final class JangadaLibraryCluster implements LibraryCluster {
     }
 
     @Override
-    public void locateLeader() {
-        leader =
-                Polling.until(
-                        "jangada elected no leader",
-                        () ->
-                                members.stream()
-                                        .map(BenchMember::node)
-                                        .filter(node -> node.status().role() == Standing.LEADER)
-                                        .findFirst());
+    public boolean locateLeaders() {
+        return leaders.refresh();
     }
 
     @Override

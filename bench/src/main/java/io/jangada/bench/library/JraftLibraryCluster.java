@@ -14,7 +14,6 @@ import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 
 import io.jangada.bench.cluster.LoopbackPorts;
-import io.jangada.bench.cluster.Polling;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +27,8 @@ import java.util.function.Consumer;
 
 /**
  * Three SOFAJRaft nodes for each group in this JVM, with jraft's own RPC and default log storage.
- * The log and the vote are fsynced, and several groups share their port and timers; the other
- * settings are the defaults.
+ * The log and the vote are fsynced, and one group has the default settings otherwise. Several
+ * groups get those of {@link JraftMultiGroup}.
  */
 final class JraftLibraryCluster implements LibraryCluster {
     private static final String GROUP = "bench";
@@ -39,26 +38,30 @@ final class JraftLibraryCluster implements LibraryCluster {
 
     private final List<RpcServer> servers = new ArrayList<>();
     private final List<List<JraftMember>> groups = new ArrayList<>();
-    private final boolean shared;
-    private volatile List<Node> leaders = List.of();
+    private final @Nullable JraftMultiGroup shared;
+    private final GroupLeaders<JraftMember> leaders;
 
     JraftLibraryCluster(int groupCount, Path directory) throws IOException {
-        shared = groupCount > 1;
+        shared = groupCount > 1 ? new JraftMultiGroup(groupCount) : null;
         List<PeerId> peers = new ArrayList<>();
         for (int port : LoopbackPorts.free(MEMBERS)) {
             peers.add(new PeerId("127.0.0.1", port));
             servers.add(
                     RaftRpcServerFactory.createAndStartRaftRpcServer(
-                            peers.getLast().getEndpoint()));
+                            peers.getLast().getEndpoint(),
+                            shared == null ? null : shared.newRpcExecutor(),
+                            null));
         }
         for (int group = 0; group < groupCount; group++) {
             List<JraftMember> members = new ArrayList<>();
             String name = GROUP + group;
+
             for (int i = 0; i < MEMBERS; i++) {
                 members.add(member(directory.resolve("jraft" + (i + 1), name), name, i, peers));
             }
             groups.add(members);
         }
+        leaders = new GroupLeaders<>(groups, member -> member.node().isLeader(false));
     }
 
     private JraftMember member(Path directory, String group, int host, List<PeerId> peers)
@@ -75,11 +78,9 @@ final class JraftLibraryCluster implements LibraryCluster {
         options.setFsm(new JraftChecksumStateMachine(sum));
         options.setLogUri(directory.resolve("log").toString());
         options.setRaftMetaUri(directory.resolve("meta").toString());
-        options.setSharedTimerPool(shared);
-        options.setSharedElectionTimer(shared);
-        options.setSharedVoteTimer(shared);
-        options.setSharedStepDownTimer(shared);
-        options.setSharedSnapshotTimer(shared);
+        if (shared != null) {
+            shared.configure(options);
+        }
         RaftGroupService service =
                 new RaftGroupService(group, peers.get(host), options, servers.get(host), true);
         return new JraftMember(service, service.start(false), sum);
@@ -106,7 +107,8 @@ final class JraftLibraryCluster implements LibraryCluster {
 
     @Override
     public void propose(byte[] command, Consumer<@Nullable String> done) {
-        LibraryCluster.groupOf(command, leaders)
+        leaders.leaderFor(command)
+                .node()
                 .apply(
                         new Task(
                                 ByteBuffer.wrap(command),
@@ -114,14 +116,8 @@ final class JraftLibraryCluster implements LibraryCluster {
     }
 
     @Override
-    public void locateLeader() {
-        leaders = groups.stream().map(JraftLibraryCluster::leaderOf).toList();
-    }
-
-    private static Node leaderOf(List<JraftMember> members) {
-        return Polling.until(
-                "jraft elected no leader",
-                () -> members.stream().map(JraftMember::node).filter(Node::isLeader).findFirst());
+    public boolean locateLeaders() {
+        return leaders.refresh();
     }
 
     @Override

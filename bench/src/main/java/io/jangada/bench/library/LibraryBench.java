@@ -34,6 +34,9 @@ public record LibraryBench(double seconds, double warmUpSeconds) {
             BenchOutput.progress(
                     "verified %,d entries of jangada and %,d of jraft on all members"
                             .formatted(ours.verify(), theirs.verify()));
+            BenchOutput.progress(
+                    "%,d proposals of jangada and %,d of jraft failed"
+                            .formatted(ours.failures(), theirs.failures()));
             return rows;
         }
     }

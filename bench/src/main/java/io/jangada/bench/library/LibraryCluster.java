@@ -47,19 +47,16 @@ interface LibraryCluster extends AutoCloseable {
         };
     }
 
-    /** Deals the commands out to the groups, by the number in their first eight bytes. */
-    static <T> T groupOf(byte[] command, List<T> groups) {
-        return groups.get(Math.floorMod(ByteBuffer.wrap(command).getLong(), groups.size()));
-    }
-
     /**
      * Proposes a command at the leader. {@code done} is called on a thread of the library, with
      * null once the leader has applied the command, or else with the reason for the failure.
      */
     void propose(byte[] command, Consumer<@Nullable String> done);
 
-    /** Directs subsequent proposals to the current leader. */
-    void locateLeader();
+    /**
+     * Directs subsequent proposals to the current leaders, and returns whether each group has one.
+     */
+    boolean locateLeaders();
 
     /** Returns what a member has applied so far; members are numbered from 0. */
     AppliedTotals applied(int member);

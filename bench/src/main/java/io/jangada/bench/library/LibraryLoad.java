@@ -10,11 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 
 /**
  * Keeps a fixed number of proposals in flight at the leader of a {@link LibraryCluster}: the thread
@@ -24,12 +27,14 @@ import java.util.concurrent.atomic.AtomicReference;
 final class LibraryLoad {
     static final int COMMAND_BYTES = 256;
     private static final long STRAGGLERS_SECONDS = 30;
+    private static final long LOCATE_INTERVAL_MILLIS = 50;
 
     private final LibraryCluster cluster;
     private final byte[] random = new byte[COMMAND_BYTES];
     private final AtomicLong proposed = new AtomicLong();
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong acknowledgedSum = new AtomicLong();
+    private final Queue<ProposalLoop> paused = new ConcurrentLinkedQueue<>();
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
 
     LibraryLoad(LibraryCluster cluster) {
@@ -37,27 +42,44 @@ final class LibraryLoad {
         new Random(7).nextBytes(random);
     }
 
-    /** Keeps {@code inFlight} proposals in flight for {@code seconds}; throws if one fails. */
+    /**
+     * Keeps {@code inFlight} proposals in flight for {@code seconds}. A failed one is not counted,
+     * and a new one replaces it once the leaders have been located again.
+     */
     LoadMeasurement run(int inFlight, double seconds) throws InterruptedException {
-        cluster.locateLeader();
+        awaitLeaders();
         ConcurrentHistogram latencies = new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(1), 3);
         CountDownLatch running = new CountDownLatch(inFlight);
         long cpu = cpuNanos();
         long start = System.nanoTime();
         long end = start + (long) (seconds * 1e9);
         for (int i = 0; i < inFlight; i++) {
-            new ProposalLoop(end, latencies, running).next();
+            new ProposalLoop(end, latencies, running).propose();
         }
-        if (!running.await((long) seconds + STRAGGLERS_SECONDS, TimeUnit.SECONDS)) {
-            throw new IllegalStateException(
-                    "proposals did not complete within 30 s after the run ended");
+        while (!running.await(LOCATE_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
+            if (System.nanoTime() - end > TimeUnit.SECONDS.toNanos(STRAGGLERS_SECONDS)) {
+                throw new IllegalStateException(
+                        "proposals did not complete within 30 s after the run ended");
+            }
+            cluster.locateLeaders();
+            for (int left = paused.size(); left > 0; left--) {
+                paused.remove().next();
+            }
         }
-        String failed = failure.get();
-        if (failed != null) {
-            throw new IllegalStateException("a proposal failed: " + failed);
+        if (latencies.getTotalCount() == 0) {
+            throw new IllegalStateException("every proposal failed: " + failure.get());
         }
         return LoadMeasurement.of(
                 latencies, (System.nanoTime() - start) / 1e9, (cpuNanos() - cpu) / 1000);
+    }
+
+    void awaitLeaders() {
+        Polling.untilTrue("not every group elected a leader", cluster::locateLeaders);
+    }
+
+    /** Returns how many proposals of the finished runs have failed. */
+    long failures() {
+        return proposed.get() - acknowledged.get();
     }
 
     /** Returns the user and system time of this process so far, including GC and JIT. */
@@ -65,20 +87,26 @@ final class LibraryLoad {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
     }
 
-    /**
-     * Waits until every member has applied exactly the acknowledged commands, and returns their
-     * number.
-     */
+    /** Waits until {@link #isApplied}, and returns the number of acknowledged commands. */
     long verify() {
-        LibraryCluster.AppliedTotals expected =
-                new LibraryCluster.AppliedTotals(acknowledged.get(), acknowledgedSum.get());
-        for (int i = 0; i < LibraryCluster.MEMBERS; i++) {
-            int member = i;
-            Polling.untilTrue(
-                    "member %d did not apply %s".formatted(member + 1, expected),
-                    () -> cluster.applied(member).equals(expected));
-        }
-        return expected.count();
+        Polling.untilTrue(
+                "the members did not all apply the %d acknowledged commands"
+                        .formatted(acknowledged.get()),
+                this::isApplied);
+        return acknowledged.get();
+    }
+
+    /** Whether the members agree on the acknowledged commands, plus at most the failed ones. */
+    boolean isApplied() {
+        LibraryCluster.AppliedTotals first = cluster.applied(0);
+        long extra = first.count() - acknowledged.get();
+        boolean complete =
+                extra == 0
+                        ? first.sum() == acknowledgedSum.get()
+                        : extra > 0 && extra <= failures();
+        return complete
+                && IntStream.range(1, LibraryCluster.MEMBERS)
+                        .allMatch(member -> cluster.applied(member).equals(first));
     }
 
     /**
@@ -99,11 +127,15 @@ final class LibraryLoad {
         }
 
         private void next() {
-            sentNanos = System.nanoTime();
-            if (sentNanos >= end || failure.get() != null) {
+            if (System.nanoTime() >= end) {
                 running.countDown();
-                return;
+            } else {
+                propose();
             }
+        }
+
+        private void propose() {
+            sentNanos = System.nanoTime();
             number = proposed.incrementAndGet();
             byte[] command = random.clone();
             ByteBuffer.wrap(command).putLong(0, number);
@@ -112,8 +144,8 @@ final class LibraryLoad {
 
         private void done(@Nullable String failed) {
             if (failed != null) {
-                failure.compareAndSet(null, failed);
-                running.countDown();
+                failure.set(failed);
+                paused.add(this);
                 return;
             }
             latencies.recordValue(System.nanoTime() - sentNanos);

@@ -35,11 +35,13 @@ final class LibraryProcess implements Closeable {
         return child.ask("run " + inFlight + " " + seconds, LoadMeasurement.class);
     }
 
-    /**
-     * Checks that all members applied exactly the acknowledged entries, and returns their number.
-     */
+    /** Checks that all members applied the acknowledged entries, and returns their number. */
     long verify() throws IOException {
         return child.ask("verify", Long.class);
+    }
+
+    long failures() throws IOException {
+        return child.ask("failures", Long.class);
     }
 
     @Override
@@ -55,12 +57,15 @@ final class LibraryProcess implements Closeable {
                         LibraryProduct.valueOf(arguments[0]),
                         Integer.parseInt(arguments[1]),
                         Path.of(arguments[2]))) {
-            cluster.locateLeader();
             LibraryLoad load = new LibraryLoad(cluster);
+            load.awaitLeaders();
             ChildJvm.serve(words ->
-                    words[0].equals("verify")
-                            ? load.verify()
-                            : load.run(Integer.parseInt(words[1]), Double.parseDouble(words[2])));
+                    switch (words[0]) {
+                        case "verify" -> load.verify();
+                        case "failures" -> load.failures();
+                        default ->
+                                load.run(Integer.parseInt(words[1]), Double.parseDouble(words[2]));
+                    });
         } catch (IOException | InterruptedException | RuntimeException failed) {
             ChildJvm.fail(failed);
         }

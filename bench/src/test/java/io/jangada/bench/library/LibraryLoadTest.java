@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
 
 final class LibraryLoadTest {
@@ -30,7 +31,9 @@ final class LibraryLoadTest {
         }
 
         @Override
-        public void locateLeader() {}
+        public boolean locateLeaders() {
+            return true;
+        }
 
         @Override
         public AppliedTotals applied(int member) {
@@ -42,13 +45,32 @@ final class LibraryLoadTest {
     }
 
     @Test
-    void failedProposalFailsRun() {
+    void failsRunInWhichNothingIsCommitted() {
         LibraryLoad load =
-                new LibraryLoad(new InstantCluster(new LibraryCluster.CommandChecksum(), 3));
+                new LibraryLoad(new InstantCluster(new LibraryCluster.CommandChecksum(), 1));
+        assertThatThrownBy(() -> load.run(1, 0)).hasMessage("every proposal failed: REFUSED");
+    }
 
-        assertThatThrownBy(() -> load.run(1, 10))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessage("a proposal failed: REFUSED");
+    @Test
+    void failedProposalIsNotCountedButMayBeApplied() throws InterruptedException {
+        var sum = new LibraryCluster.CommandChecksum();
+        LibraryLoad load = new LibraryLoad(new InstantCluster(sum, 3));
+
+        assertThat(load.run(5, 0).operations()).isEqualTo(4).isEqualTo(load.verify());
+        assertThat(load.failures()).isOne();
+        sum.add(ByteBuffer.allocate(8).putLong(0, 3));
+        assertThat(load.isApplied()).isTrue();
+        sum.add(ByteBuffer.allocate(8).putLong(0, 3));
+        assertThat(load.isApplied()).isFalse();
+    }
+
+    @Test
+    void followsNewLeaderWhileAnotherGroupHasNone() {
+        var leaders =
+                new GroupLeaders<>(List.of(List.of("a1", "a2"), List.of("b1", "b2")), "b2"::equals);
+
+        assertThat(leaders.refresh()).isFalse();
+        assertThat(leaders.leaderFor(ByteBuffer.allocate(8).putLong(1).array())).isEqualTo("b2");
     }
 
     @Test
