@@ -47,7 +47,6 @@ record GroupCoordinator(HostSettings settings, HostCalls calls) {
                                 CatalogEntry.wanted(
                                         group,
                                         0,
-                                        0,
                                         LibraryRecords.founding(name, clusterId, id, founders))));
         return calls.describe(settings.url(), group)
                 .thenCompose(own -> {

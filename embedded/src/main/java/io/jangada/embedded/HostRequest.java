@@ -24,7 +24,6 @@ record HostRequest(
         CHECK,
         RESERVE,
         START,
-        ADOPT,
         AWAIT_READY,
         REMOVE,
         DELETE,

@@ -195,8 +195,7 @@ final class HostRuntime<R> {
         return switch (request.step()) {
             case AWAIT_READY -> replicas.require(own.group()).awaitReady();
             case MOVE -> moveInTurn(request, own);
-            case DESCRIBE, CHECK, RESERVE, START, ADOPT, REMOVE, DELETE ->
-                    CompletableFuture.allOf();
+            case DESCRIBE, CHECK, RESERVE, START, REMOVE, DELETE -> CompletableFuture.allOf();
         };
     }
 

@@ -119,11 +119,9 @@ final class HostedReplicas<R> {
         long group = entry.group();
         switch (step) {
             case DESCRIBE, AWAIT_READY, MOVE -> {}
-            case CHECK -> catalog.check(entry);
+            case CHECK -> check(entry);
             case RESERVE -> {
-                if (entry.record().isJoined() && opener.leadership().isDraining()) {
-                    throw GroupCoordinator.invalid(group, "cannot move to a host that is drained");
-                }
+                check(entry);
                 deleteUnlisted(group);
                 catalog.reserve(entry);
             }
@@ -131,7 +129,7 @@ final class HostedReplicas<R> {
                 catalog.requireReserved(entry);
                 open(group);
             }
-            case ADOPT -> catalog.setReplaces(entry);
+
             case REMOVE -> {
                 catalog.remove(entry);
                 deleteUnlisted(group);
@@ -142,9 +140,16 @@ final class HostedReplicas<R> {
             }
         }
         Response response = new Response(inspect(group), isRunning(group));
-        requireHostOpen(); // A replica that closes with its host must not be taken for a failed
-        // one.
+        // A replica that closes with its host must not be taken for a failed one.
+        requireHostOpen();
         return response;
+    }
+
+    private void check(CatalogEntry wanted) throws IOException {
+        if (wanted.record().isJoined() && opener.leadership().isDraining()) {
+            throw GroupCoordinator.invalid(wanted.group(), "cannot move to a host that is drained");
+        }
+        catalog.check(wanted);
     }
 
     private void delete(CatalogEntry seen) throws IOException {

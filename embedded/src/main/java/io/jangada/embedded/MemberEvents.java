@@ -2,7 +2,6 @@ package io.jangada.embedded;
 
 import io.jangada.embedded.EventQueue.Event;
 import io.jangada.embedded.EventQueue.Kind;
-import io.jangada.embedded.internal.LibraryAdvice;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.node.NodeListener;
 import io.jangada.node.Stop;
@@ -33,6 +32,7 @@ final class MemberEvents implements NodeListener, Stop {
 
     private final ServerId self;
     private final System.Logger log;
+    private final UnaryOperator<String> wording;
     private final Executor executor;
     private final CompletableFuture<Void> removed = new CompletableFuture<>();
     private final CompletableFuture<Void> firstRole = new CompletableFuture<>();
@@ -46,7 +46,12 @@ final class MemberEvents implements NodeListener, Stop {
     private volatile Membership membership = new Membership(Members.NONE);
     private volatile @Nullable String stopReason;
 
-    MemberEvents(ServerId self, Executor executor, UnaryOperator<System.Logger> naming) {
+    MemberEvents(
+            ServerId self,
+            Executor executor,
+            UnaryOperator<System.Logger> naming,
+            UnaryOperator<String> wording) {
+        this.wording = wording;
         this.log = naming.apply(LOG);
         this.self = self;
         this.executor = executor;
@@ -115,7 +120,15 @@ final class MemberEvents implements NodeListener, Stop {
 
     @Override
     public void fatal(String reason, @Nullable Throwable cause) {
-        String line = "member " + self.value() + " has failed: " + LibraryAdvice.reword(reason);
+        // The cause may be the application's, whose text must stay as it is.
+        int quoted = cause == null ? -1 : reason.lastIndexOf(String.valueOf(cause.getMessage()));
+        int end = quoted < 0 ? reason.length() : quoted;
+        String line =
+                "member "
+                        + self.value()
+                        + " has failed: "
+                        + wording.apply(reason.substring(0, end))
+                        + reason.substring(end);
         synchronized (this) {
             markStopped(line);
             publish(new Event(Kind.FAILED, listener -> listener.onFailed(line, cause)));

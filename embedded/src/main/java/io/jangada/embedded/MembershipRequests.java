@@ -20,6 +20,7 @@ import io.jangada.transport.Addresses;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * {@link RaftNode}'s rules and errors for the {@link MembershipChanger}. A request is repeated
@@ -34,7 +35,15 @@ record MembershipRequests(
     private static final String NOT_A_MEMBER = "is not in the cluster";
 
     CompletableFuture<Membership> execute(MembershipChange change, Duration timeout) {
-        Execution execution = new Execution(change);
+        return execute(change, current -> {}, timeout);
+    }
+
+    /**
+     * @param precondition throws unless the change may follow that very configuration
+     */
+    CompletableFuture<Membership> execute(
+            MembershipChange change, Consumer<Members> precondition, Duration timeout) {
+        Execution execution = new Execution(change, precondition);
         CompletableFuture<Members> result = execution.run(timeout, gate);
         if (execution.removesSelf()) {
             // The leader may close its connections to this member before it has responded.
@@ -92,13 +101,15 @@ record MembershipRequests(
     /** The attempts of one change. */
     private final class Execution extends MembershipChanger {
         private final ServerId id;
+        private final Consumer<Members> precondition;
 
         /** Whether an attempt has seen the member in a committed configuration. */
         private volatile boolean wasMember;
 
-        Execution(MembershipChange change) {
+        Execution(MembershipChange change, Consumer<Members> precondition) {
             super(node, change, /* acceptsRepeat= */ true);
             this.id = change.id();
+            this.precondition = precondition;
         }
 
         boolean removesSelf() {
@@ -145,6 +156,9 @@ record MembershipRequests(
                 throw invalid(id, "was removed, and an id cannot be used again");
             }
             wasMember |= listed && (removes || events.committed().all().contains(id));
+            if (!change.isInEffect(current, this::addresses)) {
+                precondition.accept(current);
+            }
             switch (change.findConflict(current, this::addresses)) {
                 case Conflict.NotAMember() -> throw invalid(id, NOT_A_MEMBER);
                 case Conflict.UrlTaken(ServerId owner) ->
@@ -156,8 +170,9 @@ record MembershipRequests(
                         throw invalid(id, "was re-admitted with another directory meanwhile");
                 case null -> checkRepeatedAdd(current);
             }
-            if (removes && current.voters().contains(id)) {
-                checkQuorum(current);
+            ServerId removed = change.removed();
+            if (removed != null && current.voters().contains(removed)) {
+                checkQuorum(current, removed);
             }
         }
 
@@ -173,11 +188,11 @@ record MembershipRequests(
         }
 
         /** A removal takes effect when it is appended, so one that leaves no quorum is final. */
-        private void checkQuorum(Members current) {
+        private void checkQuorum(Members current, ServerId removed) {
             if (current.voters().size() == 1) {
-                throw invalid(id, "is the only voter");
+                throw invalid(removed, "is the only voter");
             }
-            Members next = current.without(id);
+            Members next = current.without(removed);
             List<Long> down =
                     next.voters().stream()
                             .filter(voter -> !isConnected(voter))
@@ -188,7 +203,7 @@ record MembershipRequests(
                         FailureReason.TIMED_OUT,
                         ("without member %d the cluster would have no majority, because the voters"
                                         + " %s are not connected; start or remove those first")
-                                .formatted(id.value(), down));
+                                .formatted(removed.value(), down));
             }
         }
 

@@ -18,6 +18,7 @@ import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.GrpcTransport;
 
@@ -34,6 +35,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -100,11 +102,19 @@ public final class RaftNode<R> implements AutoCloseable {
                 settings.executor() instanceof CallbackExecutor shared
                         ? shared
                         : new CallbackExecutor("jangada-callback-" + self, settings.executor());
-        this.events = new MemberEvents(self, callbacks, host.environment().clock()::logger);
+        this.events =
+                new MemberEvents(
+                        self, callbacks, host.environment().clock()::logger, host::rewordAdvice);
         this.gate = new RequestGate(host.environment(), callbacks, this::stopReason);
         try {
             this.node =
-                    host.start(config, machine, transport, events, id -> "", settings.versions());
+                    host.start(
+                            config,
+                            machine,
+                            transport,
+                            events,
+                            LibraryAdvice::nameOf,
+                            settings.versions());
         } catch (UncheckedIOException unbound) {
             throw new IOException(unbound.getMessage(), unbound.getCause());
         }
@@ -168,11 +178,13 @@ public final class RaftNode<R> implements AutoCloseable {
         String reason = events.stopReason();
         if (reason == null && bootGuard.isRefused()) {
             String founding = bootGuard.founding().describe();
-            return founding != null
-                    ? LibraryAdvice.reword(founding)
-                    : ("the peers refuse the directory of member %d, which is an older or a second"
-                           + " copy; run \"jangada raft readmit %1$d\" against a healthy member")
-                            .formatted(self.value());
+            return host.rewordAdvice(
+                    founding != null
+                            ? founding
+                            : ("the peers refuse the directory of member %s, which is an older or a"
+                                   + " second copy; run \"jangada member readmit %1$s\" against a"
+                                   + " healthy member")
+                                    .formatted(self));
         }
         return reason;
     }
@@ -396,6 +408,12 @@ public final class RaftNode<R> implements AutoCloseable {
         return gate.submit(() -> changer.execute(change, timeout));
     }
 
+    /** Makes a change only in a configuration for which {@code precondition} does not throw. */
+    CompletableFuture<Membership> changeIf(
+            MembershipChange change, Consumer<Members> precondition) {
+        return gate.submit(() -> changer.execute(change, precondition, requestTimeout));
+    }
+
     private static ServerId memberId(long id) {
         return Arguments.requireId("id", id);
     }
@@ -509,7 +527,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Returns this member's view of itself and of the cluster. */
     public RaftStatus status() {
-        return new RaftStatus(node, bootGuard, stopReason());
+        return new RaftStatus(node, bootGuard, stopReason(), host::rewordAdvice);
     }
 
     /**

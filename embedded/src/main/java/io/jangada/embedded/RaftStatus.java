@@ -1,6 +1,5 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.LibraryAdvice;
 import io.jangada.node.Node;
 import io.jangada.node.Readiness;
 import io.jangada.node.boot.BootGuard;
@@ -12,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 
 /** One member's view of itself and of the cluster, at one moment. It is immutable. */
 public final class RaftStatus {
@@ -21,15 +21,20 @@ public final class RaftStatus {
     private final List<Long> refusedMembers;
     private final @Nullable String stopReason;
 
-    RaftStatus(Node<?> node, BootGuard guard, @Nullable String stopReason) {
+    RaftStatus(
+            Node<?> node,
+            BootGuard guard,
+            @Nullable String stopReason,
+            UnaryOperator<String> wording) {
         this.core = node.status();
         this.clusterVersion = node.clusterVersion();
-        this.readiness = forLibrary(node.readiness(), stopReason);
+        this.readiness = forLibrary(node.readiness(), stopReason, wording);
         this.refusedMembers = guard.refusedPeers().stream().map(ServerId::value).toList();
         this.stopReason = stopReason;
     }
 
-    private static Readiness forLibrary(Readiness state, @Nullable String stopReason) {
+    private static Readiness forLibrary(
+            Readiness state, @Nullable String stopReason, UnaryOperator<String> wording) {
         if (stopReason != null) {
             boolean refused = state.cause() == Readiness.Cause.REFUSED;
             return Readiness.notReady(
@@ -37,7 +42,7 @@ public final class RaftStatus {
         }
         return state.isReady()
                 ? state
-                : Readiness.notReady(state.cause(), LibraryAdvice.reword(state.reason()));
+                : Readiness.notReady(state.cause(), wording.apply(state.reason()));
     }
 
     /** Returns this member's id. */

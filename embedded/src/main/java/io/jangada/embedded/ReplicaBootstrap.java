@@ -67,6 +67,7 @@ record ReplicaBootstrap(
             throw directory.refusal(
                     "it belongs to a DurableStateMachine, but this state machine is none");
         }
+        directory.syncIfNew();
         storage.warnings().forEach(warning -> log.log(Level.WARNING, warning));
     }
 }

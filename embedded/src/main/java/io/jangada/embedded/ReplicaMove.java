@@ -4,67 +4,60 @@ import io.jangada.embedded.HostRequest.Response;
 import io.jangada.embedded.HostRequest.Step;
 import io.jangada.embedded.internal.group.CatalogEntry;
 import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.node.Chance;
-import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Addresses;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Gives one host a working voter, and then removes the member on another. It runs beside a replica
- * of the group, takes its progress from the membership and the target's catalog, and never blocks.
+ * Gives one host a working voter, and then removes the member on another, as a {@link MovePlan}
+ * allows. It runs beside a replica of the group, takes its progress from the membership, and never
+ * blocks.
  *
  * @param own the catalog entry of {@code node}
  * @param from the source's URL; empty to only add a replica
  */
 record ReplicaMove(HostCalls calls, RaftNode<?> node, CatalogEntry own, String from, String to) {
-    private static final long NONE = 0;
-
     /**
-     * The membership is read first: a member that it lists was started before the target responds.
+     * The membership is read first: a voter that it lists was started before the target responds.
      */
     CompletableFuture<Void> run() {
         return node.awaitReady(node.requestTimeout())
                 .thenCompose(ready -> {
-                    Members members = node.node().members();
-                    return calls.describe(to, own.group())
-                            .thenCompose(target -> run(members, target));
+                    MovePlan plan = new MovePlan(own.group(), node.node().members(), from, to);
+                    plan.requirePossible();
+                    return calls.describe(to, own.group()).thenCompose(target -> run(plan, target));
                 });
     }
 
-    private CompletableFuture<Void> run(Members members, Response target) {
-        Addresses addresses = Membership.addressesOf(members);
-        long source = memberAt(addresses, from);
-        long listed = memberAt(addresses, to);
+    private CompletableFuture<Void> run(MovePlan plan, Response target) {
         CatalogEntry entry = target.entry();
         if (entry.hasReplica() && entry.hasRecord() && !entry.isOf(own.record().clusterId())) {
-            throw invalid(
-                    "has a namesake with another history on host %s; call deleteGroup there first",
-                    to);
-        }
-        if (!from.isEmpty() && source == NONE && listed == NONE) {
-            throw invalid("has no replica on host %s", from);
-        }
-        if (source != NONE
-                && listed != NONE
-                && members.isVoter(new ServerId(listed))
-                && entry.replaces() != source) {
-            throw invalid("already has a replica on host %s", to);
+            throw GroupCoordinator.invalid(
+                    own.group(),
+                    "has a namesake with another history on host %s; call deleteGroup there first"
+                            .formatted(PeerUrls.toAddress(to)));
         }
         ServerId present = entry.record().memberId();
-        // A target that is not listed may be about to become a voter through another move.
-        boolean usable = target.running() && !node.node().isRemoved(present);
-        CompletableFuture<Long> started =
-                remove(usable && listed == present.value() ? NONE : listed)
-                        .thenCompose(none ->
-                                usable ? adopt(entry, source) : startReplica(entry, source));
-        return GroupCoordinator.withEffect(
-                started.thenCompose(id -> node.addMember(id, PeerUrls.toAddress(to)))
-                        .thenCompose(added -> handOver(source))
-                        .thenCompose(none -> remove(source))
-                        .thenCompose(none -> deleteSource(source)));
+        if (target.running() && present.equals(plan.listed())) {
+            return GroupCoordinator.withEffect(finish(plan, present));
+        }
+        MembershipChange.Join join = plan.newJoin(Chance.system()::bits);
+        ServerId id = join.id();
+        CatalogEntry wanted = CatalogEntry.wanted(own.group(), entry.key(), recordOf(id, plan));
+        return calls.call(to, Step.CHECK, wanted)
+                .thenCompose(checked ->
+                        node.changeIf(join, current -> plan.requireJoinable(id, current)))
+                .thenCompose(joined ->
+                        GroupCoordinator.withEffect(
+                                start(plan, entry, wanted)
+                                        .thenCompose(started -> finish(plan, id))));
     }
 
     /** Returns the id of the member at {@code url}, or 0. */
@@ -73,35 +66,59 @@ record ReplicaMove(HostCalls calls, RaftNode<?> node, CatalogEntry own, String f
                 .filter(member -> member.getValue().contains(url))
                 .mapToLong(member -> member.getKey().value())
                 .findFirst()
-                .orElse(NONE);
+                .orElse(0);
     }
 
-    /** The target's entry must name the source, or this move could not be repeated. */
-    private CompletableFuture<Long> adopt(CatalogEntry target, long source) {
-        long id = target.record().memberId().value();
-        return source == NONE || target.replaces() == source
-                ? CompletableFuture.completedFuture(id)
-                : calls.call(to, Step.ADOPT, target.withReplaces(source)).thenApply(adopted -> id);
-    }
-
-    /** The id is random, because no host knows all the ids that were ever proposed. */
-    private CompletableFuture<Long> startReplica(CatalogEntry previous, long source) {
-        // Below 2^53, so that it survives JSON, and above those of the founders.
-        long id = (Chance.system().bits() >>> 12) + RaftNodeBuilder.MEMBERS_MAX + 1;
+    private ClusterRecord recordOf(ServerId target, MovePlan plan) {
         ClusterRecord group = own.record();
-        ClusterRecord record =
-                ClusterRecord.of(
-                        group.name(),
-                        group.clusterId(),
-                        new ServerId(id),
-                        group.initialCluster(),
-                        ClusterRecord.Mode.JOINED,
-                        Membership.addressesOf(node.node().members()));
-        CatalogEntry wanted = CatalogEntry.wanted(own.group(), previous.key(), source, record);
+        Addresses peers = Membership.addressesOf(plan.seen());
+        ServerId replaced = plan.listed();
+        return ClusterRecord.of(
+                group.name(),
+                group.clusterId(),
+                target,
+                group.initialCluster(),
+                ClusterRecord.Mode.JOINED,
+                replaced == null ? peers : peers.with(replaced, List.of()));
+    }
+
+    /**
+     * The group lists {@code wanted} at the target's address by now, so {@code previous} is no
+     * member.
+     */
+    private CompletableFuture<Response> start(
+            MovePlan plan, CatalogEntry previous, CatalogEntry wanted) {
         return calls.call(to, Step.REMOVE, previous)
                 .thenCompose(removed -> calls.call(to, Step.RESERVE, wanted))
                 .thenCompose(reserved -> calls.call(to, Step.START, wanted))
-                .thenApply(started -> id);
+                .exceptionallyCompose(failure ->
+                        revoke(plan, wanted.record().memberId())
+                                .thenCompose(revoked -> CompletableFuture.failedFuture(failure)));
+    }
+
+    /** If this fails too, the learner stays until the move is repeated. */
+    private CompletableFuture<Boolean> revoke(MovePlan plan, ServerId target) {
+        return node.changeIf(
+                        new MembershipChange.Remove(target),
+                        current -> plan.requireRevocable(target, current))
+                .thenCompose(removed -> deleteRemoved(to, target))
+                .handle((deleted, failure) -> failure == null);
+    }
+
+    private CompletableFuture<?> finish(MovePlan plan, ServerId target) {
+        CompletableFuture<Membership> promoted = node.promoteLearner(target.value());
+        ServerId source = plan.source();
+        if (source == null) {
+            return from.isEmpty()
+                    ? promoted
+                    : promoted.thenCompose(voter -> deleteRemoved(from, null));
+        }
+        return promoted.thenCompose(voter -> handOver(source.value()))
+                .thenCompose(none ->
+                        node.changeIf(
+                                new MembershipChange.Remove(source),
+                                current -> plan.requireVoter(target, current)))
+                .thenCompose(removed -> deleteRemoved(from, source));
     }
 
     /** A leader can also remove itself, so a failure costs only a pause. */
@@ -111,33 +128,24 @@ record ReplicaMove(HostCalls calls, RaftNode<?> node, CatalogEntry own, String f
                 : CompletableFuture.completedFuture(source);
     }
 
-    private CompletableFuture<?> remove(long member) {
-        return member == NONE
-                ? CompletableFuture.completedFuture(member)
-                : node.removeMember(member);
-    }
-
-    /** A source that does not respond learns of its removal from its peers when it returns. */
-    private CompletableFuture<?> deleteSource(long source) {
-        if (from.isEmpty()) {
-            return CompletableFuture.completedFuture(source);
-        }
-        return calls.describeIfReachable(from, own.group())
+    /**
+     * A host that does not respond learns of the removal from its peers when it returns.
+     *
+     * @param member null unless this move has removed it
+     */
+    private CompletableFuture<?> deleteRemoved(String host, @Nullable ServerId member) {
+        return calls.describeIfReachable(host, own.group())
                 .thenCompose(found -> {
                     CatalogEntry entry = found.entry();
                     ServerId id = entry.record().memberId();
                     boolean removed =
                             entry.hasRecord()
                                     ? entry.isOf(own.record().clusterId())
-                                            && (id.value() == source || node.node().isRemoved(id))
-                                    : entry.hasReplica() && source != NONE;
+                                            && (id.equals(member) || node.node().isRemoved(id))
+                                    : entry.hasReplica() && member != null;
                     return removed
-                            ? calls.call(from, Step.REMOVE, entry).exceptionally(failure -> found)
+                            ? calls.call(host, Step.REMOVE, entry).exceptionally(failure -> found)
                             : CompletableFuture.completedFuture(found);
                 });
-    }
-
-    private RaftException invalid(String why, String host) {
-        return GroupCoordinator.invalid(own.group(), why.replace("%s", PeerUrls.toAddress(host)));
     }
 }

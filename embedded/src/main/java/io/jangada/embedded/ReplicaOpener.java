@@ -37,6 +37,7 @@ record ReplicaOpener<R>(
         RaftNodeBuilder<R> builder;
         MemberSettings member;
         try {
+            directory.clearIfNew();
             builder = newBuilder(group, entry.record().memberId().value(), directory);
             member = builder.listener(listener).settings();
         } catch (Throwable failure) {

@@ -64,7 +64,8 @@ class EventQueueTest {
 
     @Test
     void lateListenerGetsWhatStillHolds() {
-        MemberEvents events = new MemberEvents(new ServerId(1), tasks::add, log -> log);
+        MemberEvents events =
+                new MemberEvents(new ServerId(1), tasks::add, log -> log, text -> text);
         events.following(new ServerId(2), 1);
         events.removed("");
         events.leading(2);

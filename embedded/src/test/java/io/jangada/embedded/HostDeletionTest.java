@@ -2,10 +2,6 @@ package io.jangada.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.embedded.internal.group.CatalogEntry;
-import io.jangada.embedded.internal.host.ClusterRecord;
-import io.jangada.raft.ServerId;
-
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,33 +79,5 @@ class HostDeletionTest extends HostTestBase {
                 .join();
         assertThat(started).hasValue(1);
         assertThat(members(b, 7)).containsOnly(a, b);
-    }
-
-    @Test
-    void moveAdoptsATargetThatAnotherHasStarted() throws IOException {
-        start(a, b, c);
-        host(a).createGroup(7, List.of(a, b)).join();
-        HostCalls calls = host(a).runtime.calls;
-        ClusterRecord group = calls.describe("http://" + a, 7).join().entry().record();
-        CatalogEntry wanted =
-                CatalogEntry.wanted(
-                        7,
-                        0,
-                        0,
-                        ClusterRecord.of(
-                                group.name(),
-                                group.clusterId(),
-                                new ServerId(100),
-                                group.initialCluster(),
-                                ClusterRecord.Mode.JOINED,
-                                group.addresses()));
-        String target = "http://" + c;
-        calls.call(target, HostRequest.Step.RESERVE, wanted).join();
-        calls.call(target, HostRequest.Step.START, wanted).join();
-        long source = host(b).group(7).id();
-
-        host(a).moveReplica(7, b, c).join();
-        assertThat(host(a).group(7).membership().voters()).contains(100L);
-        assertThat(calls.describe(target, 7).join().entry().replaces()).isEqualTo(source);
     }
 }

@@ -119,7 +119,7 @@ public class LibraryDirectory extends DataDirectory<IOException> {
 
     @Override
     public String rewordAdvice(String advice) {
-        return LibraryAdvice.reword(advice);
+        return LibraryAdvice.reword(LibraryAdvice.withDecimalIds(advice));
     }
 
     @Override

@@ -275,6 +275,12 @@ public final class BootGuard {
         return state.hasOtherHistory(peer, theirs);
     }
 
+    /** The incarnation with which {@code peer} was last accepted, or 0. Internal to Jangada. */
+    public long incarnationOf(ServerId peer) {
+        var boot = state.peers().get(peer);
+        return boot == null ? 0 : boot.incarnation();
+    }
+
     private BootRules rules() {
         return new BootRules(
                 identity.memberId(),

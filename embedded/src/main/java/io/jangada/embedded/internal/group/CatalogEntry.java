@@ -12,17 +12,12 @@ import java.util.List;
  * What a host remembers of one group. embedded/DESIGN.md describes the format.
  *
  * @param key identifies the replica on this host, and is never reused; 0 if there was none
- * @param replaces the id of the member that this replica is moved from, or 0
  * @param record lists the members at the replica's creation
  * @param hosts the URLs of the group's hosts that the replica knew last
  */
 public record CatalogEntry(
-        long group,
-        long key,
-        State state,
-        long replaces,
-        ClusterRecord record,
-        List<String> hosts) {
+        long group, long key, State state, ClusterRecord record, List<String> hosts) {
+
     public static final int BYTES_MAX = 60_000;
 
     private static final String HEADER = "jangada replica 1";
@@ -45,18 +40,17 @@ public record CatalogEntry(
     }
 
     public static CatalogEntry absent(long group) {
-        return new CatalogEntry(group, 0, State.ABSENT, 0, NO_RECORD, List.of());
+        return new CatalogEntry(group, 0, State.ABSENT, NO_RECORD, List.of());
     }
 
     static CatalogEntry damaged(long group, long key) {
-        return new CatalogEntry(group, key, State.DAMAGED, 0, NO_RECORD, List.of());
+        return new CatalogEntry(group, key, State.DAMAGED, NO_RECORD, List.of());
     }
 
     /** A replica to reserve, on a host whose entry has {@code expectedKey}. */
-    public static CatalogEntry wanted(
-            long group, long expectedKey, long replaces, ClusterRecord record) {
+    public static CatalogEntry wanted(long group, long expectedKey, ClusterRecord record) {
         return new CatalogEntry(
-                group, expectedKey, State.RESERVED, replaces, record, hostsOf(record.addresses()));
+                group, expectedKey, State.RESERVED, record, hostsOf(record.addresses()));
     }
 
     public boolean hasReplica() {
@@ -92,20 +86,16 @@ public record CatalogEntry(
         return with(state, record.withClusterId(clusterId));
     }
 
-    public CatalogEntry withReplaces(long source) {
-        return new CatalogEntry(group, key, state, source, record, hosts);
-    }
-
     CatalogEntry withHosts(List<String> next) {
-        return new CatalogEntry(group, key, state, replaces, record, next);
+        return new CatalogEntry(group, key, state, record, next);
     }
 
     CatalogEntry with(State next, ClusterRecord nextRecord) {
-        return new CatalogEntry(group, key, next, replaces, nextRecord, hosts);
+        return new CatalogEntry(group, key, next, nextRecord, hosts);
     }
 
     CatalogEntry withKey(long next) {
-        return new CatalogEntry(group, next, state, replaces, record, hosts);
+        return new CatalogEntry(group, next, state, record, hosts);
     }
 
     public String encode() {
@@ -115,8 +105,6 @@ public record CatalogEntry(
                         + key
                         + " "
                         + state
-                        + " "
-                        + replaces
                         + (hosts.isEmpty() ? "" : " " + String.join(" ", hosts));
         return String.join(
                 "\n",
@@ -144,9 +132,8 @@ public record CatalogEntry(
                     group,
                     Long.parseLong(fields[1]),
                     State.valueOf(fields[2]),
-                    Long.parseLong(fields[3]),
                     LibraryRecords.decode(lines[3]),
-                    List.of(fields).subList(4, fields.length));
+                    List.of(fields).subList(3, fields.length));
         } catch (IllegalArgumentException
                 | IllegalStateException
                 | IndexOutOfBoundsException invalid) {

@@ -141,15 +141,19 @@ public final class GroupCatalog {
         }
     }
 
-    /** Throws what {@link #reserve} would throw. */
+    /**
+     * Throws what {@link #reserve} would throw, once a replica that a joining one replaces is
+     * removed.
+     */
     public void check(CatalogEntry wanted) throws ConflictException {
         long group = wanted.group();
         CatalogEntry present = get(group);
         if (present.hasReplica()) {
-            if (present.isSameMember(wanted)) {
+            if (present.isSameMember(wanted)
+                    || (wanted.record().isJoined() && present.key() == wanted.key())) {
                 return;
             }
-            throw duplicate(present);
+            throw wanted.record().isJoined() ? changed(group) : duplicate(present);
         }
         boolean joins = wanted.record().isJoined();
         if (present.state() == State.DELETED
@@ -186,6 +190,10 @@ public final class GroupCatalog {
                     "exceeds the limit of %d groups, which follows from memoryBudget"
                             .formatted(replicasMax));
         }
+        requireRoomForId(group);
+    }
+
+    private void requireRoomForId(long group) throws ConflictException {
         if (!keys.containsKey(group) && keys.size() >= entriesMax) {
             throw new ConflictException(
                     group,
@@ -200,8 +208,11 @@ public final class GroupCatalog {
      */
     public void reserve(CatalogEntry wanted) throws IOException {
         check(wanted);
-        if (!get(wanted.group()).hasReplica()) {
+        CatalogEntry present = get(wanted.group());
+        if (!present.hasReplica()) {
             add(wanted);
+        } else if (!present.isSameMember(wanted)) {
+            throw duplicate(present);
         }
     }
 
@@ -222,7 +233,7 @@ public final class GroupCatalog {
             throw new ConflictException(
                     group, "was restored from this backup before; use RestoreOptions.withToken");
         }
-        add(CatalogEntry.wanted(group, 0, 0, record));
+        add(CatalogEntry.wanted(group, 0, record));
     }
 
     private void add(CatalogEntry wanted) throws IOException {
@@ -267,12 +278,6 @@ public final class GroupCatalog {
         }
     }
 
-    /** Records which member the replica {@code seen} replaces from now on. */
-    public void setReplaces(CatalogEntry seen) throws IOException {
-        requireReserved(seen);
-        update(get(seen.group()).withReplaces(seen.replaces()));
-    }
-
     private void update(CatalogEntry entry) throws IOException {
         if (!entry.equals(get(entry.group()))) {
             store(entry);
@@ -303,6 +308,7 @@ public final class GroupCatalog {
         CatalogEntry present = get(seen.group());
         CatalogEntry tombstone = present.with(State.DELETED, seen.record()).withHosts(seen.hosts());
         if (present.state() == State.ABSENT) {
+            requireRoomForId(seen.group());
             store(tombstone.withKey(lastKey.incrementAndGet()));
         } else if (present.state() != State.DELETED
                 && (!present.hasRecord() || present.isOf(seen.record().clusterId()))) {

@@ -1,14 +1,17 @@
 package io.jangada.embedded.internal.group;
 
+import io.jangada.embedded.internal.LibraryAdvice;
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Identity;
-import io.jangada.node.storage.Inspection;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.ReadOnlyDisk;
+import io.jangada.node.storage.Recovery;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,6 +25,10 @@ public final class ReplicaDirectory extends LibraryDirectory {
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile Runnable closeMachine = () -> {};
+
+    // Owned by the thread that opens the replica.
+    private boolean isNew;
+    private @Nullable DeferredSyncDisk unsynced;
 
     public ReplicaDirectory(HostStorage storage, long group) {
         super(storage.directory().replica(group));
@@ -71,10 +78,50 @@ public final class ReplicaDirectory extends LibraryDirectory {
 
     @Override
     public Disk openMemberDisk() throws IOException {
-        return storage.log()
-                .attach(
-                        storage.catalog().get(group).key(),
-                        storage.files().open(path.resolve(MEMBER)));
+        Disk files = storage.files().open(path.resolve(MEMBER));
+        if (isNew) {
+            unsynced = new DeferredSyncDisk(files);
+            files = unsynced;
+        }
+        return storage.log().attach(storage.catalog().get(group).key(), files);
+    }
+
+    /**
+     * If the replica has never run, deletes what an earlier attempt has left, and defers the fsyncs
+     * of its storage until {@link #syncIfNew}. A replica with the file {@code boots} keeps its
+     * files, because an outdated entry must not cost it a vote.
+     */
+    public void clearIfNew() throws IOException {
+        isNew =
+                storage.catalog().get(group).state() == CatalogEntry.State.RESERVED
+                        && Files.notExists(path.resolve(BOOTS));
+        if (isNew) {
+            storage.deleteFiles(group);
+        }
+    }
+
+    /** Call it after the recovery, and before the first boot is recorded. */
+    public void syncIfNew() throws IOException {
+        if (unsynced != null) {
+            unsynced.sync();
+        }
+    }
+
+    /** All peers of a replica show their boots, so its boot guard has their incarnations. */
+    @Override
+    public boolean hasPeersFile() {
+        return false;
+    }
+
+    @Override
+    public String rewordAdvice(String advice) {
+        return LibraryAdvice.forGroup(group, super.rewordAdvice(advice));
+    }
+
+    @Override
+    public IOException refusal(String reason) {
+        return new IOException(
+                "directory " + path + ": " + LibraryAdvice.forGroup(group, reword(reason)));
     }
 
     @Override
@@ -106,8 +153,7 @@ public final class ReplicaDirectory extends LibraryDirectory {
         CatalogEntry entry = storage.catalog().get(group);
         Path member = path.resolve(MEMBER);
         try (Disk disk = ReadOnlyDisk.open(member, (file, bytes) -> {})) {
-            Identity identity = Inspection.of(disk, null, false).identity();
-            return identity == null ? entry.record().clusterId() : identity.clusterId();
+            return Recovery.readIdentity(disk).clusterId();
         } catch (IOException unreadable) {
             return entry.record().clusterId();
         }

@@ -48,6 +48,14 @@ public abstract class DataDirectory<E extends Exception> implements Closeable {
         return FileDisk.open(path.resolve(MEMBER));
     }
 
+    /**
+     * Whether the file {@code peers} repeats what the boot guard knows, as peers of version 0.4.0
+     * need.
+     */
+    public boolean hasPeersFile() {
+        return true;
+    }
+
     /** The sizes of the files and buffers of the storage. */
     public Limits limits() {
         return Limits.DEFAULT;

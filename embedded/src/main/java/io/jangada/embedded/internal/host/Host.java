@@ -16,6 +16,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
 import io.jangada.transport.GrpcTransport;
 import io.jangada.transport.IncarnationFile;
+import io.jangada.transport.Incarnations;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
@@ -52,7 +53,7 @@ public final class Host<E extends Exception> implements Closeable {
 
     private @Nullable ClusterRecord record;
     private Opening.@Nullable Recovered storage;
-    private @Nullable IncarnationFile incarnations;
+    private @Nullable Incarnations incarnations;
     private @Nullable BootGuard bootGuard;
     private @Nullable GrpcTransport transport;
 
@@ -101,7 +102,7 @@ public final class Host<E extends Exception> implements Closeable {
         } catch (IOException failure) {
             throw directory.unusable(failure);
         }
-        incarnations = openIncarnations();
+        incarnations = directory.hasPeersFile() ? openIncarnations() : new GuardedIncarnations();
         bootGuard = openBootGuard(storage);
     }
 
@@ -117,6 +118,17 @@ public final class Host<E extends Exception> implements Closeable {
         } catch (IOException damaged) {
             throw directory.unreadable(file, damaged);
         }
+    }
+
+    /** The boot guard has stored an incarnation by the time that the transport accepts its peer. */
+    private final class GuardedIncarnations implements Incarnations {
+        @Override
+        public long known(ServerId member) {
+            return bootGuard().incarnationOf(member);
+        }
+
+        @Override
+        public void remember(ServerId member, long incarnation) {}
     }
 
     private BootGuard openBootGuard(Opening.Recovered recovered) throws E {
@@ -210,6 +222,11 @@ public final class Host<E extends Exception> implements Closeable {
             transport = null;
             throw unbound;
         }
+    }
+
+    /** See {@link DataDirectory#rewordAdvice}. */
+    public String rewordAdvice(String advice) {
+        return directory.rewordAdvice(advice);
     }
 
     public HostEnvironment environment() {

@@ -24,6 +24,15 @@ public sealed interface MembershipChange {
         return List.of();
     }
 
+    /** The member that the change removes, if any. */
+    default @Nullable ServerId removed() {
+        return switch (this) {
+            case Remove remove -> remove.id;
+            case Join join -> join.replaced;
+            default -> null;
+        };
+    }
+
     /**
      * Adds a learner, so that the change never costs the quorum. If {@code voter}, the leader
      * promotes it once it has caught up.
@@ -34,6 +43,13 @@ public sealed interface MembershipChange {
      * Makes a learner a voter. The leader waits for one that lags, or refuses it if {@code now}.
      */
     record Promote(ServerId id, boolean now) implements MembershipChange {}
+
+    /**
+     * Adds a learner that the leader will promote, and in the same entry removes the member that
+     * had its URLs.
+     */
+    record Join(ServerId id, List<String> urls, @Nullable ServerId replaced)
+            implements MembershipChange {}
 
     record Remove(ServerId id) implements MembershipChange {}
 
@@ -55,7 +71,7 @@ public sealed interface MembershipChange {
 
     default @Nullable Conflict findConflict(
             Members current, Function<Members, Addresses> addresses) {
-        if (!(this instanceof Add) && !current.all().contains(id())) {
+        if (!(this instanceof Add || this instanceof Join) && !current.all().contains(id())) {
             return new Conflict.NotAMember();
         }
         if (this instanceof Readmit(ServerId id, Readmission next)) {
@@ -66,7 +82,9 @@ public sealed interface MembershipChange {
         }
         for (String url : urls()) {
             for (var other : addresses.apply(current).urls().entrySet()) {
-                if (!other.getKey().equals(id()) && other.getValue().contains(url)) {
+                if (!other.getKey().equals(id())
+                        && !other.getKey().equals(removed())
+                        && other.getValue().contains(url)) {
                     return new Conflict.UrlTaken(other.getKey());
                 }
             }
@@ -80,6 +98,7 @@ public sealed interface MembershipChange {
         return switch (this) {
             case Add add -> add.voter ? votes : members.all().contains(add.id);
             case Promote promote -> promote.now ? members.isVoter(promote.id) : votes;
+            case Join join -> members.all().contains(join.id);
             case Remove remove -> !members.all().contains(remove.id);
             case Move move -> move.urls.equals(addresses.apply(members).urls().get(move.id));
             case Readmit readmit ->
@@ -96,6 +115,13 @@ public sealed interface MembershipChange {
                     withUrls.apply(
                             add.voter ? current.withJoining(id()) : current.withLearner(id()));
             case Promote promote -> promote.now ? current.promote(id()) : current.withJoining(id());
+            case Join join ->
+                    new Add(join.id, join.urls, true)
+                            .applyTo(
+                                    join.replaced == null
+                                            ? current
+                                            : new Remove(join.replaced).applyTo(current, addresses),
+                                    addresses);
             case Remove remove -> withUrls.apply(current.without(remove.id));
             case Move move -> withUrls.apply(current);
             case Readmit readmit -> Readmissions.with(current, readmit.id, readmit.readmission);

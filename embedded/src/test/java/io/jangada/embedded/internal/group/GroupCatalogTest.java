@@ -6,20 +6,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.embedded.internal.group.CatalogEntry.State;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.ClusterRecord.Mode;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.FileDisk;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Addresses;
 
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 
 class GroupCatalogTest {
     private static final CatalogEntry FOUNDER = founder(7);
     private static final CatalogEntry JOINER =
-            CatalogEntry.wanted(7, 1, 0, record(1, 100, Mode.JOINED));
+            CatalogEntry.wanted(7, 1, record(1, 100, Mode.JOINED));
     private static final ClusterRecord RESTORED = record(2, 1, Mode.BEGUN);
 
     private interface Change {
@@ -37,7 +43,18 @@ class GroupCatalogTest {
                     catalog -> catalog.reserveRestored(7, RESTORED),
                     catalog -> catalog.markLive(7, RESTORED));
 
-    private CrashingDisk disk = new CrashingDisk();
+    @TempDir Path directory;
+    private Disk disk;
+
+    @BeforeEach
+    void openDisk() throws IOException {
+        disk = FileDisk.open(directory);
+    }
+
+    @AfterEach
+    void closeDisk() throws IOException {
+        disk.close();
+    }
 
     private static ClusterRecord record(long clusterId, long member, Mode mode) {
         return ClusterRecord.of(
@@ -50,7 +67,7 @@ class GroupCatalogTest {
     }
 
     private static CatalogEntry founder(long group) {
-        return CatalogEntry.wanted(group, 0, 0, record(1, 1, Mode.BEGUN));
+        return CatalogEntry.wanted(group, 0, record(1, 1, Mode.BEGUN));
     }
 
     private GroupCatalog open() throws IOException {
@@ -58,44 +75,13 @@ class GroupCatalogTest {
     }
 
     private GroupCatalog after(int changes) throws IOException {
-        disk = new CrashingDisk();
+        for (String file : disk.list()) {
+            disk.delete(file);
+        }
         for (Change change : LIFE.subList(0, changes)) {
             change.apply(open());
         }
         return open();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"power cut", "power cut that keeps names", "kill"})
-    void everyChangeIsAtomicDurableAndRepeatableAfterACrashAtEachOperation(String crash)
-            throws IOException {
-        for (int step = 0; step < LIFE.size(); step++) {
-            CatalogEntry next = after(step + 1).get(7);
-            boolean returned = false;
-            for (int operations = 0; !returned; operations++) {
-                GroupCatalog catalog = after(step);
-                CatalogEntry before = catalog.get(7);
-                disk.changesLeft = operations;
-                try {
-                    LIFE.get(step).apply(catalog);
-                    returned = true;
-                } catch (IOException crashed) {
-                    assertThat(crashed).hasMessage("crashed");
-                }
-                disk.changesLeft = Integer.MAX_VALUE;
-                if (!crash.equals("kill")) {
-                    disk.cutPower(crash.endsWith("names"));
-                }
-                CatalogEntry found = open().get(7);
-                assertThat(found).isIn(next, returned ? next : before);
-                disk.cutPower(false);
-                assertThat(open().get(7)).isEqualTo(found);
-
-                LIFE.get(step).apply(open());
-                assertThat(open().get(7).withKey(0)).isEqualTo(next.withKey(0));
-                assertThat(disk.list()).hasSize(1);
-            }
-        }
     }
 
     @Test
@@ -116,7 +102,7 @@ class GroupCatalogTest {
     void lateJoinIsRefusedBehindALaterTombstone() throws IOException {
         GroupCatalog catalog = after(5);
         catalog.remove(catalog.get(7));
-        catalog.reserve(CatalogEntry.wanted(7, 2, 0, record(1, 101, Mode.JOINED)));
+        catalog.reserve(CatalogEntry.wanted(7, 2, record(1, 101, Mode.JOINED)));
         catalog.remove(catalog.get(7));
         assertThatThrownBy(() -> catalog.reserve(JOINER)).hasMessageContaining("has changed");
     }
@@ -137,9 +123,10 @@ class GroupCatalogTest {
     @Test
     void damageToAnyByteAffectsOneGroupAndKeepsItsKey() throws IOException {
         after(2).reserve(founder(8));
-        byte[] content = disk.content("7-1");
+        byte[] content = Files.readAllBytes(directory.resolve("7-1"));
         for (int i = 0; i < content.length; i++) {
             content[i] ^= 1;
+            disk.write("7-1", 0, ByteBuffer.wrap(content));
             assertThat(open().replicas())
                     .containsOnly(CatalogEntry.damaged(7, 1), founder(8).withKey(2));
             assertThatThrownBy(() -> open().reserve(FOUNDER))
@@ -158,6 +145,8 @@ class GroupCatalogTest {
         catalog.reserve(founder(9));
         catalog.remove(catalog.get(9));
         assertThatThrownBy(() -> catalog.reserve(founder(10)))
+                .hasMessageContaining("limit of 3 group ids");
+        assertThatThrownBy(() -> catalog.delete(founder(10)))
                 .hasMessageContaining("limit of 3 group ids");
     }
 

@@ -469,12 +469,11 @@ public final class OutboundConnection {
                     status.getCause());
         } else if (status.getCause() instanceof LinkageError unlinked) {
             warnings.warn(GrpcVersions.describe(unlinked));
+        } else if (refused && helloExchange.isRoutine(reason)) {
+            LOG.log(Level.DEBUG, "refused by peer " + where + reason);
         } else if (refused) {
             warnOfLastingFailure(
-                    reason,
-                    "refused by peer "
-                            + where
-                            + helloExchange.reword(HandshakeErrors.forRefused(reason)));
+                    reason, "refused by peer " + where + HandshakeErrors.forRefused(reason));
         } else if (current.accepted) {
             LOG.log(routineLevel(), "lost the connection to peer " + where + reason);
         } else if (isUntrustedCertificate(status)) {
@@ -498,7 +497,7 @@ public final class OutboundConnection {
     /** All connections to the peer fail alike, so one line stands for them. */
     private void warnOfLastingFailure(String reason, String line) {
         if (warnings.tryReport(peer + ": " + reason)) {
-            LOG.log(Level.WARNING, loops.sockets().logPrefix() + line);
+            LOG.log(Level.WARNING, loops.sockets().logPrefix() + helloExchange.reword(line));
         }
     }
 

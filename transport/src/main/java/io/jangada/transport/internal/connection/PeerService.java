@@ -251,13 +251,15 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
             call.close(Status.UNAVAILABLE.withDescription(refused.description()), trailers);
             return new ServerCall.Listener<>() {};
         }
-        warnings.warn(
-                refused.description(),
-                "refused the peer at %s: %s"
-                        .formatted(
-                                address(call),
-                                helloExchange.reword(
-                                        HandshakeErrors.forRefuser(refused.description()))));
+        if (!helloExchange.isRoutine(refused.description())) {
+            warnings.warn(
+                    refused.description(),
+                    "refused the peer at %s: %s"
+                            .formatted(
+                                    address(call),
+                                    helloExchange.reword(
+                                            HandshakeErrors.forRefuser(refused.description()))));
+        }
         helloExchange.founding().addTo(trailers);
         if (refused.removed()) {
             trailers.put(HelloExchange.REMOVED_TRAILER, "yes");

@@ -30,6 +30,9 @@ public final class HandshakeErrors {
     static final String OTHER_HISTORY =
             "the two members have data from different foundings of the cluster";
 
+    private static final Pattern OTHER_MEMBERSHIP =
+            Pattern.compile("member (id is unknown|id differs|\\p{XDigit}+ was removed).*");
+
     private static final Pattern REMOVED_AT =
             Pattern.compile(".* \\(as of committed index ([0-9]{1,18})\\)");
 
@@ -114,6 +117,11 @@ public final class HandshakeErrors {
 
     static boolean isOtherCluster(String description) {
         return OTHER_CLUSTER.matcher(description).matches();
+    }
+
+    /** Whether the refusal can stem from a membership change that only one side knows yet. */
+    static boolean isOtherMembership(String description) {
+        return OTHER_MEMBERSHIP.matcher(description).matches();
     }
 
     static boolean isOtherHistory(String description) {

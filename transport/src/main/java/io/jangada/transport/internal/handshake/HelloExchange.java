@@ -106,6 +106,15 @@ public final class HelloExchange {
         return wording.apply(advice);
     }
 
+    /**
+     * Whether a refusal needs no operator, because a host starts and deletes its replicas as their
+     * membership changes.
+     */
+    public boolean isRoutine(String description) {
+        boolean hosted = !peers.logPrefix().isEmpty();
+        return hosted && HandshakeErrors.isOtherMembership(description);
+    }
+
     /** Whether the request comes from the address of a member that has run in this cluster. */
     public boolean isFormerMember(PeerMessages.FormerMemberRequest request) {
         Set<Address> addresses = Set.copyOf(PeerProtocol.parseUrls(request.peerUrls()));
@@ -241,6 +250,10 @@ public final class HelloExchange {
         if (!verified
                 && certificate != null
                 && !isAdvertisedAddressCredible(certificate, from, hello)) {
+            if (configured.isEmpty() && hello.peerUrls().isEmpty()) {
+                // A joining member learns its URLs from the log, so its certificate may be right.
+                return new Refused(describeUnknownMember(hello));
+            }
             return new Refused(
                     "the certificate of %s is not for a host where member %s is reached"
                             .formatted(certificate.getSubjectX500Principal(), from));
