@@ -112,6 +112,8 @@ final class QuiescenceRules {
                             || core instanceof Input.SnapshotReceived;
             // Each probe that cannot be sent to an unreachable follower is reported as lost.
             case ProtocolInput.ConnectionClosed(var peer) -> !unreachable.contains(peer);
+            // The entries may be compacted. If not, their repair wakes the member.
+            case ProtocolInput.DamageFound ignored -> false;
             default ->
                     input instanceof ProtocolInput.ConnectionAccepted
                             || input instanceof ProtocolInput.LeaseRead

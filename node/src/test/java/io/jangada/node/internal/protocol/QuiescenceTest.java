@@ -17,6 +17,7 @@ import io.jangada.node.internal.driver.Driver;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.session.ResultCodec;
+import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.node.support.VirtualCluster;
 import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Members;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -306,6 +308,41 @@ class QuiescenceTest {
         assertThat(cluster.all()).allMatch(each -> each.member.status().snapshotIndex() > 0);
         awaitQuiet();
         assertThat(sent).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void scrubWakesTheGroupOnlyForDamageThatIsNotCompacted(boolean compacted) {
+        VirtualMember leader = startQuiet();
+        cluster.await(leader.add(7_001_001));
+        awaitQuiet();
+        if (compacted) {
+            skip(60 * MINUTE);
+            awaitQuiet();
+        }
+        assertThat(leader.member.status().firstLogIndex() > 1).isEqualTo(compacted);
+        sent.clear();
+
+        for (VirtualMember each : List.of(leader, cluster.follower())) {
+            damageEntry(each, "7001001");
+            each.member.setScrubPolicy(new ScrubPolicy(Duration.ofSeconds(1), 8 << 20));
+            cluster.until(() -> each.member.metrics().scrubPasses() >= 2);
+            assertThat(each.member.metrics().entriesRepaired()).isEqualTo(compacted ? 0 : 1);
+        }
+
+        assertThat(sent.isEmpty()).isEqualTo(compacted);
+    }
+
+    private static void damageEntry(VirtualMember member, String command) {
+        for (String file : member.disk.list()) {
+            byte[] bytes = member.disk.bytes(file);
+            int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(command);
+            if (file.startsWith("segment-") && at >= 0) {
+                bytes[at] ^= 1;
+                return;
+            }
+        }
+        throw new AssertionError(member.id + " has no entry with " + command);
     }
 
     @Test
