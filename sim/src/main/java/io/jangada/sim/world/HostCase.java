@@ -24,6 +24,9 @@ public enum HostCase {
 
     CRASH_IN_QUIET_GROUP,
     FAILOVER_WITHOUT_REQUEST,
+    FIRST_ELECTION_AT_ONCE,
+    SLOWED_LEADER_REPLACED,
+    HOST_DRAINED,
     ALL_GROUPS_SILENT;
 
     /** The name of the coverage counter. */

@@ -30,6 +30,9 @@ final class HostsWorkloadTest {
                 .containsKeys(
                         HostCase.POWER_CUT_IN_SHARED_WRITE.label(),
                         HostCase.FAILOVER_WITHOUT_REQUEST.label(),
+                        HostCase.FIRST_ELECTION_AT_ONCE.label(),
+                        HostCase.SLOWED_LEADER_REPLACED.label(),
+                        HostCase.HOST_DRAINED.label(),
                         HostCase.ALL_GROUPS_SILENT.label());
         assertThat(WorkloadKind.HOSTS.world(scene).run().trace()).isEqualTo(run.trace());
     }

@@ -1,5 +1,6 @@
 package io.jangada.sim.internal.cluster;
 
+import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.check.Violation;
 import io.jangada.sim.world.Coverage;
@@ -9,6 +10,8 @@ import io.jangada.sim.world.World;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 
@@ -21,13 +24,15 @@ public final class HostedGroups {
 
     private final List<SimWorld<?>> groups = new ArrayList<>();
     private final List<SharedMachine> machines = new ArrayList<>();
+    private final Set<ServerId> draining = new TreeSet<>();
     private boolean settled;
 
     /** Adds a group that has the setup of the others, and has scheduled no event. */
     public void add(SimWorld<?> group) {
         groups.add(group);
         group.hosted = this;
-        group.shareClockOf(groups.getFirst());
+        group.shareClocksOf(groups.getFirst());
+        group.add(new LeaderPlacement(group, draining));
         group.add(new HostLinks(group));
     }
 
@@ -74,11 +79,28 @@ public final class HostedGroups {
         Choice load = first.choice("host load");
         machines.forEach(machine ->
                 first.repeatDuringFaults(load, ACCIDENT_INTERVAL_NANOS_MAX, machine::changeLoad));
+        Choice drains = first.choice("host drains");
+        first.repeatDuringFaults(
+                drains, 2 * ACCIDENT_INTERVAL_NANOS_MAX, () -> drainAndRestart(first, drains));
         first.runFaultPhase();
         if (!hasViolation()) {
             heal();
         }
         return groups.stream().map(this::finish).reduce(HostedGroups::merge).orElseThrow();
+    }
+
+    /** Several hosts may drain at once, and the operator drains one again if it crashes. */
+    private void drainAndRestart(SimWorld<?> first, Choice choice) {
+        SimHost<?> host = first.hosts().get(choice.below(machines.size()));
+        first.trace("! the host of", host.id, "drains");
+        draining.add(host.id);
+        first.after(
+                choice.between(1, ACCIDENT_INTERVAL_NANOS_MAX),
+                () -> {
+                    if (first.isFaultPhase() && draining.remove(host.id)) {
+                        host.crashAndRestart(false, first.electionTimeout());
+                    }
+                });
     }
 
     /** Stalls all members of the group for a third of the fault phase. */
@@ -98,10 +120,6 @@ public final class HostedGroups {
         switch (fault) {
             case Trouble.Pause(long at, int member, long length) ->
                     applyToOthers(new Trouble.Pause(at, host.applyAsInt(member), length));
-            case Trouble.Drift(long at, int member, double rate) ->
-                    applyToOthers(new Trouble.Drift(at, host.applyAsInt(member), rate));
-            case Trouble.Leap(long at, int member, long by) ->
-                    applyToOthers(new Trouble.Leap(at, host.applyAsInt(member), by));
             case Trouble.Cut(long at, long length, var links, String shape) -> {
                 List<Trouble.Link> resolved =
                         links.stream()
@@ -121,7 +139,7 @@ public final class HostedGroups {
             case Trouble.Storm storm -> applyToOthers(storm);
             case Trouble.Change change -> applyToOthers(change);
             case Trouble.Transfer transfer -> applyToOthers(transfer);
-            default -> {} // A crash ends the shared process, and a file belongs to one group.
+            default -> {} // The groups share the process and the clock, but no file.
         }
     }
 
@@ -130,6 +148,7 @@ public final class HostedGroups {
     }
 
     private void heal() {
+        draining.clear();
         machines.forEach(SharedMachine::heal);
         List<SimWorld<?>> live = new ArrayList<>(groups);
         live.removeIf(group -> !group.healing.stopFaults());
@@ -137,7 +156,7 @@ public final class HostedGroups {
         settled = true;
         live.removeIf(group -> hasViolation() || !group.healing.awaitHealed());
         if (live.size() == groups.size()) {
-            new IdlePhase(groups, machines).run();
+            new IdlePhase(groups, machines, draining).run();
         }
     }
 

@@ -1,31 +1,39 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.node.storage.ScrubPolicy;
+import io.jangada.node.internal.budget.TimerLoad;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.world.HostCase;
 
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
  * The last phase of hosted groups. It has no clients, because a request would hide a lost wake-up.
  * The groups must fall silent (HS1), leave the shared logs empty (HS3), replace the leaders of a
- * host that fails, and take that host back (HS2).
+ * host that fails, and take that host back (HS2). A slowed leader is then cut off (QU5), and a host
+ * is drained (HS4).
  */
 final class IdlePhase {
     private static final int SILENT_ELECTION_TIMEOUTS = 10;
     private static final int LOG_POLLS_MAX = 10;
     private static final long LOG_POLL_NANOS = 3_000_000_000L;
 
+    private static final int SLOWDOWN = 16;
+
+    /** Longer than the first backoff of a transfer to the preferred member. */
+    private static final long DRAINED_NANOS = 12_000_000_000L;
+
     private final List<SimWorld<?>> groups;
     private final List<SharedMachine> machines;
+    private final Set<ServerId> draining;
     private final SimWorld<?> first;
 
-    IdlePhase(List<SimWorld<?>> groups, List<SharedMachine> machines) {
+    IdlePhase(List<SimWorld<?>> groups, List<SharedMachine> machines, Set<ServerId> draining) {
         this.groups = groups;
         this.machines = machines;
+        this.draining = draining;
         this.first = groups.getFirst();
     }
 
@@ -37,6 +45,9 @@ final class IdlePhase {
         if (awaitSilence()
                 && failHost()
                 && groups.stream().allMatch(IdlePhase::awaitConvergence)
+                && awaitSilence()
+                && isolateSlowedLeader()
+                && drainHost()
                 && awaitSilence()) {
             first.count(HostCase.ALL_GROUPS_SILENT.label());
             awaitEmptyLogs();
@@ -75,17 +86,14 @@ final class IdlePhase {
     }
 
     private static boolean awaitSilence(SimWorld<?> group) {
-        // Each pass reports the damage in compacted entries again, and that wakes the group.
-        group.hosts().stream()
-                .map(SimHost::member)
-                .filter(Objects::nonNull)
-                .forEach(member -> member.setScrubPolicy(ScrubPolicy.OFF));
+        // The silence includes a scrub, which may find damage in compacted entries.
+        long nanos =
+                SILENT_ELECTION_TIMEOUTS * group.electionTimeout()
+                        + group.find(LogDamageInjector.class)
+                                .map(damage -> damage.scrubIntervalNanos())
+                                .orElse(0L);
         HostLinks links = group.find(HostLinks.class).orElseThrow();
-        return await(
-                group,
-                "HS1",
-                "the idle group is silent",
-                () -> links.silentNanos() >= SILENT_ELECTION_TIMEOUTS * group.electionTimeout());
+        return await(group, "HS1", "the idle group is silent", () -> links.silentNanos() >= nanos);
     }
 
     /** Cuts the power or the links of a leader's host until its groups have other leaders. */
@@ -120,6 +128,68 @@ final class IdlePhase {
         groups.forEach(group -> group.network().heal());
         machine.startReplicas();
         return true;
+    }
+
+    /** The leader gets lease reads throughout, and must serve none once it is replaced (I18). */
+    private boolean isolateSlowedLeader() {
+        if (!awaitConvergence(first)) {
+            return false;
+        }
+        SimHost<?> leader = first.leadingHosts().getFirst();
+        if (!canSpare(first, leader.id)) {
+            return true;
+        }
+        TimerLoad load = machines.get(leader.number).timerLoad();
+        readByLease(leader, 1);
+        load.addAwake(SLOWDOWN * TimerLoad.MEMBERS_AT_FULL_PACE);
+        readByLease(leader, 1);
+        first.trace("! the slowed host of", leader.id, "is cut off");
+        groups.forEach(group -> isolate(group, leader));
+        readByLease(leader, 4);
+        if (first.leadingHosts().size() > 1) {
+            first.count(HostCase.SLOWED_LEADER_REPLACED.label());
+        }
+        load.addAwake(-SLOWDOWN * TimerLoad.MEMBERS_AT_FULL_PACE);
+        groups.forEach(group -> group.network().heal());
+        return groups.stream().allMatch(IdlePhase::awaitConvergence);
+    }
+
+    private void readByLease(SimHost<?> host, int electionTimeouts) {
+        long end = first.now() + electionTimeouts * first.electionTimeout();
+        do {
+            host.readByLease();
+        } while (first.runUntil(first.now() + first.heartbeat()) && first.now() < end);
+    }
+
+    private boolean drainHost() {
+        SimWorld<?> led = groups.getLast();
+        if (!awaitConvergence(led)) {
+            return false;
+        }
+        SimHost<?> host = led.leadingHosts().getFirst();
+        List<SimWorld<?>> moving =
+                groups.stream()
+                        .filter(group ->
+                                !group.leadingHosts().isEmpty() && canSpare(group, host.id))
+                        .toList();
+        first.trace("! the idle host of", host.id, "drains");
+        draining.add(host.id);
+        // A transfer to the host may have passed its barrier already.
+        first.runUntil(first.now() + 2 * first.electionTimeout());
+        for (SimWorld<?> group : moving) {
+            if (!await(
+                    group,
+                    "HS4",
+                    "another member than the draining " + host.id + " leads",
+                    () -> group.peers(host).stream().anyMatch(SimHost::isLeader))) {
+                return false;
+            }
+            group.find(LeaderPlacement.class).orElseThrow().onDrained(host.id);
+        }
+        if (moving.contains(led)) {
+            first.count(HostCase.HOST_DRAINED.label());
+        }
+        return first.runUntil(first.now() + DRAINED_NANOS);
     }
 
     private static void isolate(SimWorld<?> group, SimHost<?> victim) {

@@ -51,6 +51,10 @@ public final class LogDamageInjector<R> implements Extension {
         }
     }
 
+    long scrubIntervalNanos() {
+        return scrubPolicy.interval().toNanos();
+    }
+
     /** Any host may hold the only intact copy of an entry. */
     @Override
     public boolean needsAllHosts() {

@@ -91,6 +91,10 @@ final class SharedMachine {
         return new HostBudget(64 << 20, 64 << 20, 64 << 20);
     }
 
+    TimerLoad timerLoad() {
+        return budget.timers;
+    }
+
     Clock withBudget(Clock time) {
         return new HostClock(time, budget);
     }

@@ -62,7 +62,10 @@ public final class SimHost<R> {
     private final SimWorld<R> world;
     public final int number;
     public final ServerId id;
-    public final SimClock clock;
+
+    /** The replicas on one machine have the same, because they share rate limits. */
+    public SimClock clock;
+
     final CrashPointInjector crashPoints;
     final DiskFaultModel diskFaults;
     public final SimDisk disk;
@@ -89,6 +92,9 @@ public final class SimHost<R> {
      * dropped.
      */
     private int generation;
+
+    /** When the driver was queued for its next turn, on this host's clock. */
+    private long driverQueuedAtNanos;
 
     private long pausedUntil;
     private long applyStalledUntil;
@@ -459,6 +465,9 @@ public final class SimHost<R> {
             return;
         }
         woken[agent] = true;
+        if (agent == DRIVER) {
+            driverQueuedAtNanos = clock.read(world.now());
+        }
         int scheduledGeneration = generation;
         Setup.Pace pace = world.setup().pace();
         long delay = schedulingRandom.spread(pace.threadMin(), pace.threadMax());
@@ -514,6 +523,9 @@ public final class SimHost<R> {
             return false;
         }
         endSleep(agent);
+        if (agent == DRIVER && shared != null) {
+            shared.timerLoad().observeWait(now - driverQueuedAtNanos, now);
+        }
         boolean worked = part.turn();
         long sleepNanos = worked || woken[agent] ? 0 : part.patience(SLEEP_NANOS_MAX);
         if (sleepNanos > idleNanos[agent]) {

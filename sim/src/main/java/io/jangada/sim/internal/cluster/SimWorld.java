@@ -117,9 +117,10 @@ public final class SimWorld<R> {
         return finish();
     }
 
-    /** Puts this world on the clock of {@code other}, before it has scheduled any event. */
-    void shareClockOf(SimWorld<?> other) {
+    /** Puts this world on the clocks of {@code other}, before it has scheduled any event. */
+    void shareClocksOf(SimWorld<?> other) {
         eventQueue = other.eventQueue;
+        hosts.forEach(host -> host.clock = other.host(host.id).clock);
     }
 
     public boolean isHosted() {
@@ -363,7 +364,13 @@ public final class SimWorld<R> {
                 shipped.requestTimeout(),
                 0,
                 setup.snapshots(),
-                of -> setup.changes() ? (int) (of.value() % 4) : of.equals(preferred) ? 1 : 0);
+                isHosted()
+                        ? find(LeaderPlacement.class).orElseThrow().preferenceOf(id)
+                        : this::priority);
+    }
+
+    private int priority(ServerId of) {
+        return setup.changes() ? (int) (of.value() % 4) : of.equals(preferred) ? 1 : 0;
     }
 
     /** Gives a member the highest leadership priority, in a run without membership changes. */
