@@ -1,6 +1,5 @@
 package io.jangada.transport.internal.codec;
 
-import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.jangada.node.storage.Payload;
@@ -52,8 +51,7 @@ enum FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBatch> {
     }
 
     /** A stream that serializes a batch while gRPC drains it. */
-    private static final class BatchInputStream extends InputStream
-            implements WritableMessage, Drainable {
+    private static final class BatchInputStream extends DrainOnlyStream implements WritableMessage {
         private final FrameBatch.Outgoing batch;
         private boolean drained;
 
@@ -78,18 +76,6 @@ enum FrameBatchMarshaller implements MethodDescriptor.Marshaller<FrameBatch> {
         @Override
         public void writeTo(ByteBuffer target) throws IOException {
             write(new BufferWriter(target));
-        }
-
-        /** Never called: gRPC uses {@code drainTo} when compression is off. */
-        @Override
-        public int read() {
-            throw new UnsupportedOperationException(
-                    "a frame batch supports only drainTo, not read");
-        }
-
-        @Override
-        public int read(byte[] target, int offset, int length) {
-            return read();
         }
 
         private void write(BatchWriter writer) throws IOException {

@@ -1,9 +1,9 @@
 package io.jangada.transport.internal.mux;
 
 import io.grpc.Drainable;
-import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.jangada.raft.Malformed;
+import io.jangada.transport.internal.codec.DrainOnlyStream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -74,8 +74,7 @@ record PacketBatch(List<Packet> packets, @Nullable String defect) {
     }
 
     /** Serializes the packets while gRPC drains it into the socket's buffer. */
-    private static final class DrainablePackets extends InputStream
-            implements KnownLength, Drainable {
+    private static final class DrainablePackets extends DrainOnlyStream {
         private final List<Packet> packets;
         private int bytes;
 
@@ -110,17 +109,6 @@ record PacketBatch(List<Packet> packets, @Nullable String defect) {
             int drained = bytes;
             bytes = 0;
             return drained;
-        }
-
-        /** Never called: gRPC uses {@code drainTo} when compression is off. */
-        @Override
-        public int read() {
-            throw new UnsupportedOperationException("packets support only drainTo, not read");
-        }
-
-        @Override
-        public int read(byte[] target, int offset, int length) {
-            return read();
         }
     }
 }

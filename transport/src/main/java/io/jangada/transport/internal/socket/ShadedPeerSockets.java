@@ -11,10 +11,12 @@ import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollDomainSocketChannel;
@@ -188,7 +190,11 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
                             : NioUnixSockets.newServerChannel();
         }
         ChannelPipeline unused =
-                listener.pipeline().addLast(limiter, new ShadedAcceptPacer(worker));
+                listener.pipeline()
+                        .addLast(
+                                limiter,
+                                new ShadedIoPacer.Installer(),
+                                new ShadedAcceptPacer(worker));
         return listener;
     }
 
@@ -224,7 +230,7 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
 
     private static NettyChannelBuilder tcp(String target) {
         return NettyChannelBuilder.forTarget(target)
-                .channelType(EPOLL ? EpollSocketChannel.class : NioSocketChannel.class)
+                .channelFactory(paced(EPOLL ? EpollSocketChannel.class : NioSocketChannel.class))
                 .withOption(ChannelOption.TCP_NODELAY, true);
     }
 
@@ -232,14 +238,20 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
         SocketAddress socket = bindAddress(address);
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forAddress(socket)
-                        .channelType(
-                                EPOLL
-                                        ? EpollDomainSocketChannel.class
-                                        : NioUnixSockets.channelType(),
+                        .channelFactory(
+                                paced(
+                                        EPOLL
+                                                ? EpollDomainSocketChannel.class
+                                                : NioUnixSockets.channelType()),
                                 socket.getClass());
         // Null removes the TCP options that gRPC sets, of which Netty would warn.
         return builder.withOption(ChannelOption.SO_KEEPALIVE, null)
                 .withOption(EpollChannelOption.TCP_USER_TIMEOUT, null);
+    }
+
+    private static ChannelFactory<Channel> paced(Class<? extends Channel> type) {
+        ChannelFactory<Channel> plain = new ReflectiveChannelFactory<>(type);
+        return () -> ShadedIoPacer.install(plain.newChannel());
     }
 
     static SslContext sslContext(SslContextBuilder builder, PeerTls tls) {

@@ -1,0 +1,69 @@
+package io.jangada.transport.internal.socket;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
+import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
+
+import org.junit.jupiter.api.Test;
+
+final class ShadedIoPacerTest {
+    private static final int RECORD_BYTES = ShadedIoPacer.TURN_BYTES_MIN / 2;
+
+    private long nowNanos;
+    private final EmbeddedChannel connection =
+            new EmbeddedChannel(new Discarder(), new ShadedIoPacer(() -> nowNanos));
+
+    /** A write that reached the embedded channel would run its timers. */
+    private static final class Discarder extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+            promise.trySuccess();
+        }
+    }
+
+    /** Reads and writes within one turn of the loop, which the channel's own methods would end. */
+    private void transfer(int messages, int bytes, long nanosEach) {
+        ChannelHandlerContext context = connection.pipeline().lastContext();
+        ShadedIoPacer pacer = (ShadedIoPacer) context.handler();
+        for (int i = 0; i < messages; i++) {
+            nowNanos += nanosEach;
+            pacer.channelRead(context, Unpooled.wrappedBuffer(new byte[bytes]));
+            pacer.write(context, Unpooled.wrappedBuffer(new byte[bytes]), context.newPromise());
+        }
+    }
+
+    private void assertPaused(boolean paused) {
+        assertThat(connection.config().isAutoRead()).isEqualTo(!paused);
+        assertThat(connection.isWritable()).isEqualTo(!paused);
+    }
+
+    @Test
+    void slowTransferPausesUntilTheNextTurn() {
+        for (int turn = 0; turn < 2; turn++) {
+            transfer(1, RECORD_BYTES, ShadedIoPacer.TURN_NANOS);
+            assertPaused(false);
+            transfer(1, RECORD_BYTES, ShadedIoPacer.TURN_NANOS);
+            assertPaused(true);
+
+            connection.pipeline().fireChannelReadComplete();
+            connection.runPendingTasks();
+            assertPaused(false);
+        }
+    }
+
+    @Test
+    void fastTransferDoesNotPause() {
+        transfer(3, RECORD_BYTES, 1);
+        assertPaused(false);
+    }
+
+    @Test
+    void heartbeatsDoNotPauseOnASlowLoop() {
+        transfer(100, 100, ShadedIoPacer.TURN_NANOS);
+        assertPaused(false);
+    }
+}
