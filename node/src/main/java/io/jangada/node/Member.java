@@ -301,7 +301,7 @@ public final class Member<R> {
                         startupGate,
                         new CommitHint(journal.disk(), storage.identity()),
                         () -> read(ReadMode.READ_INDEX),
-                        budget.isShared());
+                        budget.idle.hintPauseNanos());
         this.sessions = new SessionProposer<>(this, applier.entries().sessions().hasCodec());
         budget.open();
     }

@@ -3,6 +3,7 @@ package io.jangada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.ScrubPolicy;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Members that are charged to the budget of a host. */
 final class HostedMemberTest {
@@ -184,5 +187,75 @@ final class HostedMemberTest {
                 .isBetween(15_000L, 15_000L + ADD_ONE.size());
         follower.applying = true;
         expectAppliedAndAllReturned(8);
+    }
+
+    private MemberBudget newNeighbor(VirtualMember member) {
+        return new MemberBudget(cluster.budgets.get(member.id));
+    }
+
+    @Test
+    void stuckMemberGivesUpProposalsOnlyWhenOthersNeedTheMemory() {
+        VirtualMember stuck = cluster.follower();
+        stuck.applying = false;
+        var proposed = Stream.generate(() -> stuck.member.propose(ADD_ONE)).limit(10).toList();
+        cluster.run(2 * stuck.member.context.electionTimeoutNanos());
+        assertThat(proposed).noneMatch(CompletableFuture::isDone);
+
+        newNeighbor(stuck).proposals.charge(POOL_BYTES * 5 / 8);
+        cluster.run(SECOND / 20);
+        assertThat(newNeighbor(stuck).proposals.roomBytes()).isGreaterThanOrEqualTo(POOL_BYTES / 8);
+        assertThat(proposed.getFirst())
+                .isCompletedWithValue(new Outcome.Refused<>(Reason.TIMED_OUT));
+        assertThat(proposed.getLast()).isNotDone();
+
+        stuck.applying = true;
+        cluster.run(SECOND);
+        newNeighbor(stuck).proposals.charge(POOL_BYTES / 4);
+        cluster.await(stuck.member.propose(ADD_ONE));
+        assertThat(stuck.counter.sum).isEqualTo(11);
+    }
+
+    @Test
+    void stuckMemberEmptiesItsCacheWhenOthersNeedTheMemory() {
+        VirtualMember stuck = cluster.follower();
+        stuck.applying = false;
+        write();
+        cluster.run(2 * stuck.member.context.electionTimeoutNanos());
+        write();
+        assertThat(stuck.member.queueDepths().recentBytes()).isGreaterThan(POOL_BYTES / 4);
+
+        newNeighbor(stuck).cached.charge(POOL_BYTES / 2);
+        cluster.run(3 * stuck.member.context.config().tick());
+        assertThat(newNeighbor(stuck).cached.roomBytes()).isGreaterThanOrEqualTo(POOL_BYTES / 8);
+    }
+
+    @Test
+    void largeCommandInAStuckMachineTakesOnlyTheApplyLimitFromThePool() {
+        cluster.applyBytesMax = 1000;
+        VirtualMember stuck = cluster.restart(cluster.follower());
+        cluster.run(SECOND);
+        stuck.applying = false;
+        write();
+        assertThat(newNeighbor(stuck).unapplied.roomBytes()).isEqualTo((POOL_BYTES - 1000) / 2);
+        stuck.applying = true;
+        expectAppliedAndAllReturned(COMMANDS);
+    }
+
+    @Test
+    void unsentProposalThatAStuckMemberGivesUpIsRefusedAsBusy() {
+        VirtualMember leader = cluster.leader();
+        cluster.all().forEach(each -> each.applying = false);
+        assertThat(leader.add(1)).isNotDone();
+        cluster.run(2 * leader.member.context.electionTimeoutNanos());
+        leader.writing = false;
+        newNeighbor(leader).unwritten.charge(POOL_BYTES);
+        var sent = leader.member.propose(ADD_ONE);
+        cluster.run(3 * VirtualCluster.MILLISECOND);
+        var unsent = leader.member.propose(ADD_ONE);
+        assertThat(unsent).isNotDone();
+
+        newNeighbor(leader).proposals.charge(POOL_BYTES);
+        assertThat(cluster.await(sent)).isEqualTo(new Outcome.Refused<>(Reason.TIMED_OUT));
+        assertThat(cluster.await(unsent)).isEqualTo(new Outcome.Refused<>(Reason.BUSY));
     }
 }

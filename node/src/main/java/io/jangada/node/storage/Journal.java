@@ -72,7 +72,7 @@ public final class Journal implements AutoCloseable {
         Check.that(lanes == null, "the journal was already started");
         WalContext wal =
                 new WalContext(disk, limits, opened, listener, nanoTime, new AtomicBoolean());
-        entryCache.setAccount(wal.budget().cached);
+        entryCache.setBudget(wal.budget());
         snapshots = new Snapshots(wal);
         lanes = new WalLanes(wal);
         listener.due(Lane.PREPARE);

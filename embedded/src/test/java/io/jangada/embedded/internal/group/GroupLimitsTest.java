@@ -57,7 +57,7 @@ final class GroupLimitsTest {
             for (int group = 0; group < limits.groupsMax() / 2; group++) {
                 MemberBudget member = new MemberBudget(limits.budget());
                 member.open();
-                member.unapplied.charge(group < 256 ? queueBytes + (8 << 10) : 0);
+                member.unapplied.charge(group < 256 ? queueBytes : 0);
             }
             assertThat(new MemberBudget(limits.budget()).unapplied.roomBytes())
                     .isGreaterThanOrEqualTo(queueBytes);

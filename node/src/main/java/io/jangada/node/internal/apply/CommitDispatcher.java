@@ -113,8 +113,17 @@ public final class CommitDispatcher<R> {
     }
 
     public void onApplied(long bytes) {
-        unappliedBytes -= bytes;
-        account.release(bytes);
+        addUnapplied(-bytes);
+    }
+
+    /**
+     * The command that exceeds the limit counts as the state machine's memory. A few stuck ones
+     * would otherwise exhaust the pool.
+     */
+    private void addUnapplied(long bytes) {
+        long charged = Math.min(unappliedBytes, config.applyBytesMax());
+        unappliedBytes += bytes;
+        account.charge(Math.min(unappliedBytes, config.applyBytesMax()) - charged);
     }
 
     /**
@@ -222,8 +231,7 @@ public final class CommitDispatcher<R> {
         for (Payload payload : payloads) {
             bytes += payload.size();
         }
-        unappliedBytes += bytes;
-        account.charge(bytes);
+        addUnapplied(bytes);
         applier.apply(first, payloads, termAt);
     }
 

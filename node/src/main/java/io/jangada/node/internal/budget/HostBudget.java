@@ -1,7 +1,6 @@
 package io.jangada.node.internal.budget;
 
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The memory, the disk bandwidth and the time for timers that the members of a host share.
@@ -16,14 +15,14 @@ public final class HostBudget {
 
     public final TimerLoad timers = new TimerLoad();
 
-    final AtomicLong proposals = new AtomicLong();
-    final AtomicLong unwritten = new AtomicLong();
-    final AtomicLong cached = new AtomicLong();
-    final AtomicLong unapplied = new AtomicLong();
+    final MemoryPool proposals = new MemoryPool();
+    final MemoryPool unwritten = new MemoryPool();
+    final MemoryPool cached = new MemoryPool();
+    final MemoryPool unapplied = new MemoryPool();
     final SharedRate snapshotRate;
     final SharedRate scrubRate;
 
-    private final List<AtomicLong> pools = List.of(proposals, unwritten, cached, unapplied);
+    private final List<MemoryPool> pools = List.of(proposals, unwritten, cached, unapplied);
 
     /**
      * @param bytes for the members and their queues; the caller limits the number of members
@@ -35,13 +34,13 @@ public final class HostBudget {
     }
 
     void resize(long byBytes) {
-        for (AtomicLong pool : pools) {
-            pool.addAndGet(byBytes / pools.size());
+        for (MemoryPool pool : pools) {
+            pool.resize(byBytes / pools.size());
         }
     }
 
     /** The bytes that no member holds. */
     public long freeBytes() {
-        return pools.stream().mapToLong(AtomicLong::get).sum();
+        return pools.stream().mapToLong(MemoryPool::freeBytes).sum();
     }
 }

@@ -24,12 +24,15 @@ public final class MemberBudget {
     /** Entries that wait for the state machine. */
     public final MemoryShare unapplied;
 
+    public final IdlePolicy idle;
+
     private final @Nullable HostBudget host;
     private boolean open;
     private boolean awake;
 
     public MemberBudget(@Nullable HostBudget host) {
         this.host = host;
+        this.idle = host == null ? IdlePolicy.STANDALONE : IdlePolicy.HOSTED;
         this.proposals = new MemoryShare(host == null ? null : host.proposals);
         this.unwritten = new MemoryShare(host == null ? null : host.unwritten);
         this.cached = new MemoryShare(host == null ? null : host.cached);
@@ -62,6 +65,14 @@ public final class MemberBudget {
         if (host != null && open && awake != now) {
             awake = now;
             host.timers.addAwake(now ? 1 : -1);
+        }
+    }
+
+    /** Sets whether the state machine has stopped taking the entries that wait for it. */
+    public void setStalled(boolean stalled) {
+        if (host != null) {
+            proposals.setStalled(stalled);
+            cached.setStalled(stalled);
         }
     }
 

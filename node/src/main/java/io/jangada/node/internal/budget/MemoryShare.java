@@ -2,12 +2,11 @@ package io.jangada.node.internal.budget;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.concurrent.atomic.AtomicLong;
-
 /**
  * What one member has taken from a pool of bytes that it shares with others. It may hold as much as
  * the pool still has free, so one member gets half of the pool, and n greedy ones leave a part in n
- * + 1 for the next. Thread-safe; concurrent callers may each overdraw the pool by one item.
+ * + 1 for the next. A stalled member would not return what it takes, so it must leave the pool's
+ * reserve free. Thread-safe; concurrent callers may each overdraw the pool by one item.
  */
 public final class MemoryShare {
     /** What a member may hold even if the pool is exhausted. */
@@ -16,43 +15,60 @@ public final class MemoryShare {
     /** Has no pool, and counts nothing. */
     public static final MemoryShare UNLIMITED = new MemoryShare(null);
 
-    private final @Nullable AtomicLong poolFreeBytes;
+    private final @Nullable MemoryPool pool;
 
     // Written under this object's lock.
     private volatile long usedBytes;
     private volatile boolean closed;
 
-    MemoryShare(@Nullable AtomicLong poolFreeBytes) {
-        this.poolFreeBytes = poolFreeBytes;
+    private volatile boolean stalled;
+
+    MemoryShare(@Nullable MemoryPool pool) {
+        this.pool = pool;
     }
 
     public boolean isShared() {
-        return poolFreeBytes != null;
+        return pool != null;
     }
 
     /** The bytes that the member may still take; negative if it holds more than its share. */
     public long roomBytes() {
-        if (poolFreeBytes == null) {
+        if (pool == null) {
             return Long.MAX_VALUE;
         }
         long used = usedBytes;
-        return Math.max(MINIMUM_BYTES - used, (poolFreeBytes.get() - used) / 2);
+        long room = (pool.freeBytes() - used) / 2;
+        return Math.max(
+                MINIMUM_BYTES - used, stalled ? Math.min(room, pool.unreservedBytes()) : room);
     }
 
-    /** Whether an item fits. A member's only item may have any size, unless the pool is empty. */
+    void setStalled(boolean stalled) {
+        this.stalled = stalled;
+    }
+
+    /** Whether the member is stalled, and holds memory that the pool's reserve lacks. */
+    public boolean mustRelease() {
+        return stalled && pool != null && usedBytes > MINIMUM_BYTES && pool.unreservedBytes() < 0;
+    }
+
+    /**
+     * Whether an item fits. A member's only item may have any size, unless the pool is empty or the
+     * member is stalled.
+     */
     public boolean hasRoomFor(long bytes) {
-        return poolFreeBytes == null
+        return pool == null
                 || (!closed
-                        && (bytes <= roomBytes() || (usedBytes == 0 && poolFreeBytes.get() > 0)));
+                        && (bytes <= roomBytes()
+                                || (usedBytes == 0 && !stalled && pool.freeBytes() > 0)));
     }
 
     /** Counts bytes that the member holds, whether or not they fit. */
     public void charge(long bytes) {
-        if (poolFreeBytes != null && bytes != 0) {
+        if (pool != null && bytes != 0) {
             synchronized (this) {
                 if (!closed) {
                     usedBytes += bytes;
-                    poolFreeBytes.addAndGet(-bytes);
+                    pool.take(bytes);
                 }
             }
         }

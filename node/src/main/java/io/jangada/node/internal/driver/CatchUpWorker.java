@@ -12,13 +12,9 @@ import java.util.function.Supplier;
  * proves that the directory once held the complete state.
  */
 public final class CatchUpWorker implements Part {
-    /** The pause between two turns that have work. A killed member's hint is about this old. */
-    private static final long PAUSE_NANOS = 10_000_000;
+    /** The pause between two turns that have work. The first commit ends it early. */
+    private final long pauseNanos;
 
-    /** The same for one of many members. Until it has caught up, a commit ends the pause. */
-    private static final long SHARED_PAUSE_NANOS = 500_000_000;
-
-    private final boolean sharesHost;
     private final Driver<?> driver;
     private final LocalStateLoader localState;
     private final StartupGate startup;
@@ -38,8 +34,8 @@ public final class CatchUpWorker implements Part {
             StartupGate startup,
             CommitHint hint,
             Supplier<CompletableFuture<?>> read,
-            boolean sharesHost) {
-        this.sharesHost = sharesHost;
+            long pauseNanos) {
+        this.pauseNanos = pauseNanos;
         this.driver = driver;
         this.localState = driver.published().localState();
         this.startup = startup;
@@ -59,9 +55,7 @@ public final class CatchUpWorker implements Part {
         if (!started) {
             started = true;
             localState.onHintRead(hint.read());
-            if (sharesHost) {
-                localState.wakeOnCommit(wake);
-            }
+            localState.wakeOnCommit(wake);
         }
         if (driver.isStopped()) {
             idle = true;
@@ -93,8 +87,6 @@ public final class CatchUpWorker implements Part {
 
     @Override
     public long patience(long usualNanos) {
-        return idle
-                ? usualNanos
-                : Math.min(usualNanos, sharesHost ? SHARED_PAUSE_NANOS : PAUSE_NANOS);
+        return idle ? usualNanos : Math.min(usualNanos, pauseNanos);
     }
 }

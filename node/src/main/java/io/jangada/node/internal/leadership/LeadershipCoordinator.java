@@ -55,6 +55,7 @@ public final class LeadershipCoordinator {
             long ready = Math.min(status.commitIndex(), status.durableIndex());
             monitor.update(
                     now, ready, member.applier().lastApplied(), status.role() == Standing.LEADER);
+            member.budget().setStalled(monitor.isBacklogStalled());
         }
         runner.step(
                 new ProtocolInput.FitnessReviewed(

@@ -103,6 +103,11 @@ public final class ApplyMonitor {
         return Math.max(turnNanos, waitingNanos);
     }
 
+    /** Whether entries are ready, and none was applied for an election timeout. */
+    public boolean isBacklogStalled() {
+        return waitingNanos >= timeoutNanos;
+    }
+
     public boolean isBehind() {
         return lastRoundSlow || Math.max(roundNanos, turnNanos) >= timeoutNanos;
     }

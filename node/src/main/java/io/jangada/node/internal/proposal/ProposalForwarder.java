@@ -268,8 +268,9 @@ public final class ProposalForwarder<R> {
             unsentQueue.removeIf(pending -> pending.expired);
         }
         for (PendingProposal<R> pending : expired) {
+            Reason unsent = pending.deadline > now ? Reason.BUSY : Reason.NO_LEADER;
             pending.future.complete(
-                    new Outcome.Refused<>(pending.everSent ? Reason.TIMED_OUT : Reason.NO_LEADER));
+                    new Outcome.Refused<>(pending.everSent ? Reason.TIMED_OUT : unsent));
         }
     }
 }

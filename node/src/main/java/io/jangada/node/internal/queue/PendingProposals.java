@@ -384,12 +384,16 @@ public final class PendingProposals<R> {
         return pending;
     }
 
-    /** Removes and returns the proposals whose deadline has passed. */
+    /**
+     * Removes and returns the proposals whose deadline has passed, and the oldest others while the
+     * host needs their memory.
+     */
     public synchronized List<PendingProposal<R>> expire(long now) {
         List<PendingProposal<R>> expired = new ArrayList<>();
         while (true) {
             PendingProposal<R> oldest = byAge.peek();
-            if (oldest == null || (!oldest.done && oldest.deadline > now)) {
+            if (oldest == null
+                    || (!oldest.done && oldest.deadline > now && !account.mustRelease())) {
                 failedCount += expired.size();
                 shrinkIfEmpty();
                 return expired;

@@ -5,6 +5,7 @@ import io.jangada.node.Image;
 import io.jangada.node.Part;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.internal.apply.SnapshotGuard;
+import io.jangada.node.internal.budget.IdlePolicy;
 import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.budget.SharedRate;
 import io.jangada.node.internal.queue.DriverInbox;
@@ -12,7 +13,6 @@ import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.queue.SnapshotImport;
 import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Payload;
-import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.node.storage.Snapshots;
 import io.jangada.node.storage.Snapshots.Outcome;
 import io.jangada.raft.Bytes;
@@ -44,9 +44,6 @@ public final class SnapshotWorker implements Part {
     /** The time between two chunks that are read only to verify their checksums (R18). */
     private static final long SCRUB_INTERVAL_NANOS = 1_000_000_000L;
 
-    /** One of many members pauses this long before each pass over its snapshot. */
-    private static final long SHARED_SCRUB_PAUSE_NANOS = ScrubPolicy.DEFAULT.interval().toNanos();
-
     /**
      * The time per second that may be spent writing and fsyncing downloaded chunks. A download thus
      * runs as fast as an idle disk allows, and backs off for longer on a disk that is busy.
@@ -62,7 +59,7 @@ public final class SnapshotWorker implements Part {
     /** Nanoseconds after a peer's last request for a chunk until its download counts as ended. */
     private static final long PEER_DOWNLOAD_TIMEOUT_NANOS = 10_000_000_000L;
 
-    /** How often rate limits, request timeouts and low disk space are checked during such work. */
+    /** How often rate limits and request timeouts are checked during such work. */
     private static final long ACTIVE_POLL_NANOS = 50_000_000L;
 
     private sealed interface Task {}
@@ -97,7 +94,7 @@ public final class SnapshotWorker implements Part {
     /** Null unless the state machine is durable. */
     private final @Nullable SnapshotExporter exporter;
 
-    private final boolean sharesHost;
+    private final IdlePolicy idle;
     private final SharedRate.Share hostWriteRate;
     private final SharedRate.Share hostScrubRate;
     private final RateLimiter writeLimiter;
@@ -160,7 +157,7 @@ public final class SnapshotWorker implements Part {
             Runnable wake,
             @Nullable SnapshotExporter exporter,
             MemberBudget budget) {
-        this.sharesHost = budget.isShared();
+        this.idle = budget.idle;
         this.hostWriteRate = budget.newSnapshotShare();
         this.hostScrubRate = budget.newScrubShare();
         this.exporter = exporter;
@@ -250,7 +247,7 @@ public final class SnapshotWorker implements Part {
 
     /** While disk space is low, superseded snapshots are deleted without waiting for the next. */
     public void setSpaceLow(boolean low) {
-        boolean unnoticed = sharesHost && low && !spaceLow;
+        boolean unnoticed = low && !spaceLow && !idle.pollsLowSpace();
         spaceLow = low;
         if (unnoticed) {
             wake.run();
@@ -382,20 +379,20 @@ public final class SnapshotWorker implements Part {
         boolean active =
                 download != null
                         || activeRestore != null
-                        || (spaceLow && !sharesHost)
                         || (exporter != null && exporter.isPreparing());
         if (active) {
             return Math.min(usualNanos, ACTIVE_POLL_NANOS);
         }
         if (activeWrite != null) {
-            long waitNanos = sharesHost ? hostWriteRate.waitNanos(clock.now()) : 0;
+            long waitNanos = hostWriteRate.waitNanos(clock.now());
             return Math.min(usualNanos, Math.max(ACTIVE_POLL_NANOS, waitNanos));
         }
-        return Math.min(usualNanos, sharesHost ? sharedIdleNanos() : nanosUntilScrub());
+        long pollNanos = spaceLow ? idle.lowSpacePollNanos() : Long.MAX_VALUE;
+        return Math.min(usualNanos, Math.min(pollNanos, idleNanos()));
     }
 
     /** An older snapshot may have to be deleted once no peer downloads it. */
-    private long sharedIdleNanos() {
+    private long idleNanos() {
         long now = clock.now();
         boolean served = now - servedAtNanos < 2 * PEER_DOWNLOAD_TIMEOUT_NANOS;
         long scrubNanos = Math.max(nanosUntilScrub(), hostScrubRate.waitNanos(now));
@@ -409,7 +406,7 @@ public final class SnapshotWorker implements Part {
     }
 
     private long scrubIntervalNanos() {
-        return sharesHost && scrubbedChunk == 0 ? SHARED_SCRUB_PAUSE_NANOS : SCRUB_INTERVAL_NANOS;
+        return scrubbedChunk == 0 ? idle.scrubPauseNanos() : SCRUB_INTERVAL_NANOS;
     }
 
     /** The turn that scrubs also finds out whether an older snapshot has to be deleted. */

@@ -1,6 +1,7 @@
 package io.jangada.node.internal.wal;
 
-import io.jangada.node.internal.budget.MemoryShare;
+import io.jangada.node.internal.budget.IdlePolicy;
+import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
 
@@ -20,16 +21,10 @@ public final class WalEntryCache {
 
     private static final int ENTRIES_MIN = 1 << 14;
 
-    /** What a release leaves, so that a new leader can serve a follower that is slightly behind. */
-    private static final long TAIL_BYTES = 1 << 20;
-
     private static final int SLOTS_MIN = 16;
 
-    /** The driver releases at each tick: longer than a commit takes, and before it goes quiet. */
-    private static final int IDLE_RELEASES = 10;
-
     private final long bytesMax;
-    private MemoryShare account = MemoryShare.UNLIMITED;
+    private MemberBudget budget = MemberBudget.UNSHARED;
     private long chargedBytes;
     private long releasesSinceAppend;
 
@@ -54,8 +49,8 @@ public final class WalEntryCache {
     }
 
     /** Call it before the first append. */
-    public void setAccount(MemoryShare shared) {
-        account = shared;
+    public void setBudget(MemberBudget budget) {
+        this.budget = budget;
     }
 
     private long heapBytes() {
@@ -63,7 +58,7 @@ public final class WalEntryCache {
     }
 
     private void updateAccount() {
-        account.charge(heapBytes() - chargedBytes);
+        budget.cached.charge(heapBytes() - chargedBytes);
         chargedBytes = heapBytes();
     }
 
@@ -111,7 +106,7 @@ public final class WalEntryCache {
     }
 
     private void evict(long persistedWrite) {
-        long roomBytes = account.roomBytes();
+        long roomBytes = budget.cached.roomBytes();
         while ((bytes() > bytesMax
                         || heapBytes() - chargedBytes > roomBytes
                         || last - first >= entriesMax)
@@ -123,14 +118,14 @@ public final class WalEntryCache {
     }
 
     /**
-     * Drops the durable entries up to {@code index}, apart from the tail of the log. With a shared
-     * account it keeps no tail, and nothing durable once the log is idle.
+     * Drops the durable entries up to {@code index}, as far as the {@link IdlePolicy} allows. The
+     * driver calls it at each tick.
      */
     public void release(long index, long persistedWrite) {
-        boolean idle = account.isShared() && ++releasesSinceAppend >= IDLE_RELEASES;
-        long upTo = idle ? last : Math.min(index, last);
+        boolean idle = ++releasesSinceAppend >= budget.idle.cacheIdleTicks();
+        long upTo = idle || budget.cached.mustRelease() ? last : Math.min(index, last);
         while (first <= upTo
-                && (account.isShared() || bytes() > TAIL_BYTES)
+                && bytes() > budget.idle.cacheTailBytes()
                 && writes[slot(first)] <= persistedWrite) {
             drop(first);
             first++;

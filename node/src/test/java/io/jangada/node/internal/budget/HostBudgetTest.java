@@ -72,4 +72,17 @@ final class HostBudgetTest {
         assertThat(moved[0]).isBetween(9L << 20, 11L << 20);
         assertThat(moved[1]).isBetween(9L << 20, 11L << 20);
     }
+
+    @Test
+    void stalledMembersLeaveAQuarterFree() {
+        for (int i = 0; i < 50; i++) {
+            MemberBudget member = new MemberBudget(host);
+            member.setStalled(true);
+            while (member.proposals.hasRoomFor(POOL_BYTES / 16)) {
+                member.proposals.charge(POOL_BYTES / 16);
+            }
+            assertThat(member.proposals.mustRelease()).isFalse();
+        }
+        assertThat(fill()).isEqualTo(POOL_BYTES / 8);
+    }
 }
