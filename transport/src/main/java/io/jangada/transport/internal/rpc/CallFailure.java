@@ -26,6 +26,13 @@ public final class CallFailure extends IOException {
                         && !HostResolver.isUnknownHost(status);
     }
 
+    /** The failure of a call that was not sent because of an earlier one. */
+    CallFailure(CallFailure earlier) {
+        super(earlier.getMessage());
+        this.code = earlier.code;
+        this.mayHaveRun = false;
+    }
+
     private static String describe(Address address, Status status) {
         if (HostResolver.isUnknownHost(status)) {
             return HostResolver.describeUnknownHost(address);

@@ -24,13 +24,8 @@ import java.util.concurrent.TimeUnit;
 public final class ClientChannels implements AutoCloseable {
     private static final int CHANNELS_MAX = 1024;
 
-    /**
-     * How long a failed channel keeps failing calls at once. Its successor looks the host up again.
-     */
-    private static final long RECONNECT_MILLIS = 100;
-
     private final ClientSockets sockets = new ClientSockets();
-    private final LinkedHashMap<Address, ManagedChannel> channels =
+    private final LinkedHashMap<Address, ReconnectingChannel> channels =
             new LinkedHashMap<>(16, 0.75f, true);
     private final @Nullable PeerTls tls;
 
@@ -44,10 +39,20 @@ public final class ClientChannels implements AutoCloseable {
 
     /** Sends a request. The future fails with a {@link CallFailure}. */
     public CompletableFuture<Bytes> call(Address address, Bytes request, Duration timeout) {
-        ManagedChannel channel =
-                channels.computeIfAbsent(address, absent -> sockets.connect(absent, tls));
+        ReconnectingChannel port =
+                channels.computeIfAbsent(
+                        address,
+                        absent ->
+                                new ReconnectingChannel(
+                                        () -> sockets.connect(absent, tls), System::nanoTime));
         if (channels.size() > CHANNELS_MAX) {
             channels.pollFirstEntry().getValue().shutdown();
+        }
+        ManagedChannel channel;
+        try {
+            channel = port.open();
+        } catch (CallFailure paused) {
+            return CompletableFuture.failedFuture(paused);
         }
         ClientCall<Bytes, Bytes> call =
                 channel.newCall(
@@ -86,22 +91,7 @@ public final class ClientChannels implements AutoCloseable {
         ChunkedMessage.split(request, call::sendMessage);
         call.halfClose();
         return result.whenCompleteAsync(
-                (response, failure) -> {
-                    if (failure instanceof CallFailure failed
-                            && failed.code() == Status.Code.UNAVAILABLE) {
-                        var unused =
-                                loop().schedule(
-                                                () -> retire(address, channel),
-                                                RECONNECT_MILLIS,
-                                                TimeUnit.MILLISECONDS);
-                    }
-                },
-                loop());
-    }
-
-    private void retire(Address address, ManagedChannel channel) {
-        channels.remove(address, channel);
-        channel.shutdown();
+                (response, failure) -> port.onCallEnded(channel, failure), loop());
     }
 
     /** Any thread but the loop may call this. */
