@@ -41,6 +41,9 @@ public final class Logging extends ContextAwareBase implements Configurator {
     /** The parent of all Jangada loggers. */
     static final String JANGADA_LOGGER = "io.jangada";
 
+    /** Their notes, such as the choice of a provider, are of no use in the output of a tool. */
+    private static final String TLS_LOGGERS = "io.jangada.server.tls.";
+
     private static final int HELD_EVENTS_MAX = 1024;
     private static final Queue<ILoggingEvent> HELD = new ArrayBlockingQueue<>(HELD_EVENTS_MAX);
 
@@ -84,6 +87,10 @@ public final class Logging extends ContextAwareBase implements Configurator {
     }
 
     private static void print(ILoggingEvent event) {
+        if (event.getLoggerName().startsWith(TLS_LOGGERS)
+                && !event.getLevel().isGreaterOrEqual(Level.WARN)) {
+            return;
+        }
         System.err.writeBytes(LogLine.of(event, false).encode(false));
         System.err.flush();
     }

@@ -107,6 +107,31 @@ final class RaftCommandTest {
     }
 
     @Test
+    void readmitsWipedMember() throws IOException {
+        try (var first = member(1).member(1, a).start()) {
+            Await.until(() -> first.status().clusterVersion() == 2 && first.status().isReady());
+            try (var second = member(2).join(a).listen(b).start()) {
+                atA(0, "members add 2 " + b + " --learner");
+                second.propose(Bytes.utf8("before")).join().orElseThrow();
+            }
+            try (var _ = wipedMember()) {
+                Await.until(() -> first.status().refusedMembers().contains(2L));
+            }
+
+            assertThat(atA(0, "readmit 2")).contains("2 " + b);
+
+            try (var second = wipedMember()) {
+                assertThat(second.propose(Bytes.utf8("after")).join().orElseThrow()).isPositive();
+                Await.until(() -> first.status().refusedMembers().isEmpty());
+            }
+        }
+    }
+
+    private RaftNode<Long> wipedMember() throws IOException {
+        return member(2).directory(root.resolve("wiped")).join(a).listen(b).start();
+    }
+
+    @Test
     void backsUpOverTlsAndVerifies() throws IOException {
         CommandResult.run(
                 "certificates",
@@ -128,7 +153,8 @@ final class RaftCommandTest {
                                 root.resolve("127.0.0.1.key"))
                         .start()) {
             assertThat(atA(0, "backup @backup" + ops))
-                    .contains("stateBytes 5000000", "linearizable true");
+                    .contains("stateBytes 5000000", "linearizable true")
+                    .doesNotContain("TLS for");
             assertThat(atA(0, "backup @backup --local" + ops)).contains("linearizable false");
             assertThat(atA(1, "backup @backup" + ops.replace("ops", "app")))
                     .contains("the builder's administrators");
