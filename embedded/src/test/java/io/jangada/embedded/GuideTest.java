@@ -227,6 +227,22 @@ class GuideTest extends ClusterTestBase {
                 .allSatisfy(block -> assertThat(block.lines()).hasSizeLessThanOrEqualTo(10));
     }
 
+    @Test
+    void clientPageShowsTestedCode() throws IOException {
+        Path tests = Path.of("src/test/java/io/jangada/embedded");
+        String source =
+                Files.readString(tests.resolve("RemoteTlsTest.java"))
+                        + Files.readString(tests.resolve("WordCounts.java"));
+        String shown = normalize(source.replaceAll("assertThat\\(.*;", ""));
+
+        assertThat(
+                        JAVA_BLOCK
+                                .matcher(Files.readString(Path.of("../docs/raft-client.md")))
+                                .results())
+                .isNotEmpty()
+                .allSatisfy(block -> assertThat(shown).contains(normalize(block.group(1))));
+    }
+
     private static String normalize(String code) {
         return code.replaceAll("// .*", "").replaceAll("\\s", "");
     }

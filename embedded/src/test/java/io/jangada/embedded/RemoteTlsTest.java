@@ -11,6 +11,7 @@ import io.jangada.embedded.internal.remote.AdminRequest;
 import io.jangada.embedded.internal.remote.AdminRow;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.embedded.internal.remote.ClientTrust;
+import io.jangada.node.RaftCodec;
 import io.jangada.testing.Await;
 import io.jangada.tls.Authority;
 import io.jangada.tls.Identity;
@@ -120,6 +121,32 @@ final class RemoteTlsTest extends ClusterTestBase {
             Await.until(() ->
                     String.valueOf(TestCluster.failureOf(client.query(COUNT, "raft")).getMessage())
                             .contains("check the TLS settings"));
+        }
+    }
+
+    @Test
+    void exampleOfTheGuideRuns() throws IOException {
+        String address = cluster.address(101);
+        Path clientCa = crt("clients");
+        Path memberCa = crt("members");
+        Path certificate = crt("client");
+        Path key = key("client");
+        WordCounts words = new WordCounts();
+        RaftNodeBuilder<Long> builder =
+                RaftNode.builder(words).cluster("test").self(1).directory(cluster.directory(1));
+        builder.query(COUNT, words::count)
+                .serveClients(ClientPort.at(address).withAuthority(clientCa));
+        cluster.start(cluster.withFounders(builder, 1).tls(tls("member")));
+
+        try (RaftClient<String, Long> client =
+                RaftClient.builder(RaftCodec.ofString(), RaftCodec.ofLong())
+                        .cluster("test")
+                        .seeds(address)
+                        .tls(memberCa, certificate, key)
+                        .build()) {
+            RaftOutcome<Long> outcome = client.propose("raft").join();
+            long count = client.query(COUNT, "raft").join();
+            assertThat(count).isEqualTo(outcome.orElseThrow()).isOne();
         }
     }
 

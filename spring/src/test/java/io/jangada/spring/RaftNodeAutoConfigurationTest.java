@@ -13,11 +13,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.io.ByteArrayResource;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,6 +46,27 @@ class RaftNodeAutoConfigurationTest {
                         "jangada.node.self=1",
                         "jangada.node.directory=" + directory,
                         "jangada.node.members.1=127.0.0.1:" + FreePorts.free());
+    }
+
+    @Test
+    void exampleOfTheGuideBinds() throws IOException {
+        String yaml = matches("../docs/spring.md", "(?s)```yaml(.*?)```").getFirst();
+        var sources =
+                new YamlPropertySourceLoader()
+                        .load(
+                                "guide",
+                                new ByteArrayResource(yaml.getBytes(StandardCharsets.UTF_8)));
+
+        RaftNodeProperties bound =
+                new Binder(ConfigurationPropertySources.from(sources))
+                        .bind(
+                                RaftNodeProperties.PREFIX,
+                                Bindable.of(RaftNodeProperties.class),
+                                new NoUnboundElementsBindHandler(BindHandler.DEFAULT))
+                        .get();
+
+        assertThat(bound.members()).containsOnlyKeys(1L, 2L, 3L);
+        assertThat(bound.tls()).hasNoNullFieldsOrProperties();
     }
 
     private static void assertFails(ApplicationContextRunner runner, String message) {

@@ -136,7 +136,7 @@ class ClusterIT {
     }
 
     /** Stays below the ephemeral ports, one of which any connection could take meanwhile. */
-    private static List<String> freeAddresses(int count) throws IOException {
+    static List<String> freeAddresses(int count) throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         List<String> addresses = new ArrayList<>();
         int port = ThreadLocalRandom.current().nextInt(10_000, 20_000);
