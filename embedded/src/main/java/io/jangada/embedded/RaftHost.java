@@ -224,11 +224,6 @@ public final class RaftHost<R> implements AutoCloseable {
         return settings.address();
     }
 
-    /** Returns the name that all hosts share. */
-    public String cluster() {
-        return settings.cluster();
-    }
-
     /**
      * Closes all replicas as {@link RaftNode#close} does, which hands over their leaderships, and
      * returns once the port and the directory are free. A callback or a listener may call this, but
