@@ -16,6 +16,8 @@ module io.jangada.node {
             io.jangada.embedded;
     exports io.jangada.node.internal.sharedlog to
             io.jangada.embedded;
+    exports io.jangada.node.internal.codec to
+            io.jangada.transport;
     exports io.jangada.node.internal.wire to
             io.jangada.transport;
 }

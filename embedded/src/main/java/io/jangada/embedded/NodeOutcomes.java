@@ -60,8 +60,9 @@ final class NodeOutcomes {
             case UNSUPPORTED ->
                     new RaftException(
                             FailureReason.UNSUPPORTED,
-                            "sessions need StateMachine.resultCodec() and cluster version 2, which"
-                                    + " a new cluster reaches once all its members have started");
+                            "sessions need StateMachine.resultCodec() on every member, and cluster"
+                                    + " version 2, which a new cluster reaches once all its members"
+                                    + " have started");
             case STALE_SEQUENCE ->
                     new RaftException(
                             FailureReason.INVALID,

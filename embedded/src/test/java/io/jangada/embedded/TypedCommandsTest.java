@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.jangada.node.RaftCodec;
+import io.jangada.node.StateMachine;
 import io.jangada.node.TypedStateMachine;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.RequestTracker;
@@ -17,9 +18,16 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
 
 class TypedCommandsTest {
     private static final RaftCodec<Long> LONG = RaftCodec.ofLong();
@@ -124,6 +132,76 @@ class TypedCommandsTest {
             codec.set(LONG);
             cluster.restart(1);
             assertThat(cluster.awaitLeader().propose(LONG, 1L).join().orElseThrow()).isEqualTo(6);
+        }
+    }
+
+    private RaftTestCluster<Sum, Long> startThree(Map<Long, RaftCodec<Long>> codecs)
+            throws IOException {
+        return RaftTestCluster.<Sum, Long>start(
+                directory,
+                3,
+                id -> new Sum(codecs.getOrDefault(id, LONG)),
+                (builder, _) -> builder.requestTimeout(Await.TIMEOUT));
+    }
+
+    @Test
+    void refusesMemberWithAnotherCodec() throws IOException {
+        Map<Long, RaftCodec<Long>> codecs = new TreeMap<>();
+        List<String> lines = new CopyOnWriteArrayList<>();
+        Logger logger = Logger.getLogger("io.jangada");
+        Handler handler =
+                new StreamHandler() {
+                    @Override
+                    public void publish(LogRecord line) {
+                        lines.add(line.getMessage());
+                    }
+                };
+        logger.addHandler(handler);
+        try (var cluster = startThree(codecs)) {
+            codecs.put(3L, FileCounter.COMMANDS);
+            var stray = cluster.restart(3).propose(FileCounter.COMMANDS, 5L);
+            String refusal = "command codec differs: this member has decimal, the peer";
+            Await.until(() -> lines.toString().contains(refusal));
+
+            assertThat(cluster.awaitLeader().propose(LONG, 1L).join().orElseThrow()).isEqualTo(1);
+            assertThat(cluster.node(3).status().stopReason()).isEmpty();
+            codecs.clear();
+            assertThat(cluster.restart(3).propose(LONG, 1L).join().orElseThrow()).isEqualTo(2);
+            assertThat(stray.join()).isNotInstanceOf(RaftOutcome.Applied.class);
+        } finally {
+            logger.removeHandler(handler);
+        }
+    }
+
+    @Test
+    void rejectsNewCommandUntilTheMembersAreUpgraded() throws IOException {
+        RaftCodec<Long> next = LONG.withVersion(2, amount -> amount < 0);
+        Map<Long, RaftCodec<Long>> codecs = new TreeMap<>(Map.of(1L, next));
+        try (var cluster = startThree(codecs)) {
+            RaftNode<Long> node = cluster.node(1);
+            assertThat(node.propose(next, 5L).join().orElseThrow()).isEqualTo(5);
+            assertInvalid(node.propose(next, -1L), "needs version 2 of the codec \"long\"");
+
+            for (long id = 2; id <= 3; id++) {
+                codecs.put(id, next);
+                cluster.restart(id);
+            }
+            Await.until(() -> !(node.propose(next, -1L).join() instanceof RaftOutcome.Rejected));
+            assertThat(node.propose(next, 0L).join().orElseThrow()).isEqualTo(4);
+        }
+    }
+
+    @Test
+    void opensNoSessionThatWouldStopAPeer() throws IOException {
+        try (var cluster =
+                RaftTestCluster.<StateMachine<Long>, Long>start(
+                        directory,
+                        2,
+                        id -> id == 1 ? new GuideTest.Counter() : new Sum(LONG),
+                        (_, _) -> {})) {
+            assertThat(TestCluster.failureOf(cluster.node(1).openSession()))
+                    .hasMessageContaining("resultCodec() on every member");
+            assertThat(cluster.node(2).propose(LONG, 1L).join().orElseThrow()).isEqualTo(1);
         }
     }
 

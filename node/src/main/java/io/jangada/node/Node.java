@@ -92,7 +92,7 @@ public final class Node<R> implements AutoCloseable {
 
     private final Config config;
     private final Member<R> member;
-    private final @Nullable RaftCodec<?> commandCodec;
+    private final CommandValidator commands;
     private final Transport transport;
     private final PartRunner threads;
     private final System.Logger logger;
@@ -118,7 +118,7 @@ public final class Node<R> implements AutoCloseable {
             VersionSupport versions) {
         this.config = config;
         this.transport = transport;
-        this.commandCodec =
+        RaftCodec<?> commandCodec =
                 machine instanceof TypedStateMachine<?, ?> typed
                         ? Objects.requireNonNull(
                                 typed.commandCodec(), "commandCodec() returned null")
@@ -148,6 +148,7 @@ public final class Node<R> implements AutoCloseable {
                         new Member.Wakes(driver, apply, snapshot, wakeDisk),
                         new Member.Instruments(Probes.NONE, events),
                         versions);
+        this.commands = new CommandValidator(commandCodec, member);
         member.context.log().setWriter(log);
         member.context.log().setNaming(scheduler::logger);
         long idleNanos = member.context.budget().isShared() ? Long.MAX_VALUE : UNTIMED_IDLE_NANOS;
@@ -383,18 +384,13 @@ public final class Node<R> implements AutoCloseable {
      * commands, wait for the result of the first.
      *
      * @param command at most {@link Config#commandBytesMax()} bytes
-     * @throws IllegalArgumentException if a {@link TypedStateMachine} cannot decode the command
+     * @throws IllegalArgumentException if a {@link TypedStateMachine} cannot decode the command, or
+     *     another member lacks its {@linkplain RaftCodec#withVersion version}
      */
     public CompletableFuture<Outcome<R>> propose(Bytes command) {
-        return watchdog.cover(member.propose(requireDecodable(command)));
-    }
-
-    /** An oversized command is refused later, without being parsed. */
-    private Bytes requireDecodable(Bytes command) {
-        if (commandCodec != null && command.size() <= config.commandBytesMax()) {
-            Object unused = commandCodec.decode(command);
-        }
-        return command;
+        return commands.admit(command)
+                ? watchdog.cover(member.propose(command))
+                : CompletableFuture.completedFuture(new Outcome.Refused<>(Reason.NO_LEADER));
     }
 
     /**
@@ -424,7 +420,7 @@ public final class Node<R> implements AutoCloseable {
      * @param command the same bytes in every attempt, at most {@link Config#commandBytesMax()}
      */
     public CompletableFuture<SessionOutcome<R>> propose(RequestId id, Bytes command) {
-        return watchdog.cover(member.propose(id, requireDecodable(command)));
+        return propose(id, command, command);
     }
 
     /**
@@ -436,7 +432,9 @@ public final class Node<R> implements AutoCloseable {
      */
     public CompletableFuture<SessionOutcome<R>> propose(
             RequestId id, Bytes command, Bytes identity) {
-        return watchdog.cover(member.propose(id, requireDecodable(command), identity));
+        return commands.admit(command)
+                ? watchdog.cover(member.propose(id, command, identity))
+                : CompletableFuture.completedFuture(new SessionOutcome.Failed<>(Reason.NO_LEADER));
     }
 
     /**

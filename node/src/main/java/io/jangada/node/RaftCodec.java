@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
 
@@ -9,6 +10,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 
 /**
@@ -20,7 +23,8 @@ import java.util.regex.Pattern;
  * }</pre>
  *
  * <p>The name stands for the format: a member rejects a command from a codec with another name,
- * even if it could decode the bytes. The name is not stored, and the codec adds no bytes.
+ * even if it could decode the bytes, and refuses a peer with such a codec. The name is not stored,
+ * and the codec adds no bytes.
  *
  * <p>Any thread may call the two conversions. They must be short, must depend only on their
  * argument, and must read what earlier releases of the application wrote. Values are never null.
@@ -42,6 +46,8 @@ public final class RaftCodec<T> implements ResultCodec<T> {
     private final String name;
     private final Conversion<T, Bytes> encoder;
     private final Conversion<Bytes, T> decoder;
+    private final int version;
+    private final ToIntFunction<T> versionOfValue;
 
     /**
      * One direction of a codec.
@@ -56,6 +62,15 @@ public final class RaftCodec<T> implements ResultCodec<T> {
     }
 
     private RaftCodec(String name, Conversion<T, Bytes> encoder, Conversion<Bytes, T> decoder) {
+        this(name, encoder, decoder, 1, value -> 1);
+    }
+
+    private RaftCodec(
+            String name,
+            Conversion<T, Bytes> encoder,
+            Conversion<Bytes, T> decoder,
+            int version,
+            ToIntFunction<T> versionOfValue) {
         if (!NAME.matcher(required("name", name)).matches()) {
             throw new IllegalArgumentException(
                     "a codec's name must be 1 to 64 letters, digits and . _ -, was \"%s\""
@@ -64,6 +79,8 @@ public final class RaftCodec<T> implements ResultCodec<T> {
         this.name = name;
         this.encoder = encoder;
         this.decoder = decoder;
+        this.version = version;
+        this.versionOfValue = versionOfValue;
     }
 
     /**
@@ -105,6 +122,43 @@ public final class RaftCodec<T> implements ResultCodec<T> {
     /** Returns the codec {@code bytes}, which changes nothing. */
     public static RaftCodec<Bytes> ofBytes() {
         return BYTES;
+    }
+
+    /**
+     * Returns a command codec that declares which commands are new in a release of the application.
+     * A member rejects those while another one runs with a lower version, which they would stop. A
+     * codec starts at version 1; keep one call for each later version.
+     *
+     * @param version above this codec's, and at most 999,999,999
+     * @param isNew whether a command needs this version; it has the rules of the conversions
+     */
+    public RaftCodec<T> withVersion(int version, Predicate<? super T> isNew) {
+        required("isNew", isNew);
+        if (version <= this.version || version > CodecSupport.VERSION_MAX) {
+            throw new IllegalArgumentException(
+                    "version must be from %d to %d, was %d"
+                            .formatted(this.version + 1, CodecSupport.VERSION_MAX, version));
+        }
+        return new RaftCodec<>(
+                name,
+                encoder,
+                decoder,
+                version,
+                value -> isNew.test(value) ? version : versionOfValue.applyAsInt(value));
+    }
+
+    int version() {
+        return version;
+    }
+
+    /** Decodes a command, and returns the version that it needs. */
+    int versionOf(Bytes command) {
+        T value = decode(command);
+        try {
+            return versionOfValue.applyAsInt(value);
+        } catch (RuntimeException | StackOverflowError invalid) {
+            throw failure("tell the version of a " + value.getClass().getName(), invalid);
+        }
     }
 
     /** Returns the name of the format. */

@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.queue.PendingProposals.PendingProposal;
 import io.jangada.node.internal.session.SessionReply;
 import io.jangada.node.internal.wire.SessionCommand;
@@ -72,7 +73,7 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
 
     private CompletableFuture<SessionReply<R>> submitIfSupported(
             SessionCommand command, int commandBytes) {
-        if (!hasCodec || !isVersionRaised()) {
+        if (!hasCodec || !isVersionRaised() || wouldStopPeer()) {
             return CompletableFuture.completedFuture(
                     SessionReply.rejected(SessionError.UNSUPPORTED));
         }
@@ -89,5 +90,13 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
 
     private CompletableFuture<SessionReply<R>> failed(Reason why) {
         return CompletableFuture.completedFuture(SessionReply.failed(why));
+    }
+
+    /** While sessions exist, a peer without a result codec stops whatever this member proposes. */
+    private boolean wouldStopPeer() {
+        PeerCodecs codecs = member.context.inbox().codecs();
+        return codecs != null
+                && member.sessionStats().sessions() == 0
+                && codecs.isResultCodecMissing();
     }
 }

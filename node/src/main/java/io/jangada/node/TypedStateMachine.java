@@ -9,10 +9,10 @@ import io.jangada.raft.Bytes;
  * <p>The member that takes a proposal decodes it first, and rejects it if that fails. So the log
  * holds only commands that the codec reads, and a bad command stops no member.
  *
- * <p>The codec is a part of the state machine, and must be the same on all members. A member whose
- * codec cannot read a <em>committed</em> command stops, because the others have applied it, and
- * skipping it would make their states differ. So upgrade every member before you propose a new kind
- * of command.
+ * <p>Members whose codecs have different names refuse to connect. Declare a new kind of command
+ * with {@link RaftCodec#withVersion}, so that it is rejected until the members can read it. A
+ * member that still cannot read a <em>committed</em> command stops, because skipping it would make
+ * its state differ.
  *
  * @param <C> the type of the commands, other than {@link Bytes}
  * @param <R> the result of a command, which is delivered to its proposer

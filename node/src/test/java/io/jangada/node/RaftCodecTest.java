@@ -2,6 +2,7 @@ package io.jangada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.session.ResultCodec;
 import io.jangada.raft.Bytes;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 @NullUnmarked
 class RaftCodecTest {
@@ -72,5 +74,18 @@ class RaftCodecTest {
                     .isThrownBy(() -> RaftCodec.<String>ofText(name, t -> t, t -> t))
                     .withMessageContaining("1 to 64");
         }
+    }
+
+    @Test
+    void commandNeedsTheHighestVersionThatDeclaresIt() {
+        RaftCodec<Long> codec =
+                RaftCodec.ofLong().withVersion(2, n -> n > 1).withVersion(5, n -> 10 / n == 1);
+
+        assertThat(Stream.of(1L, 2L, 10L).map(codec::encode).map(codec::versionOf))
+                .containsExactly(1, 2, 5);
+        assertThatThrownBy(() -> codec.versionOf(codec.encode(0L)))
+                .hasMessageContaining("cannot tell the version");
+        assertThatThrownBy(() -> codec.withVersion(5, n -> true))
+                .hasMessage("version must be from 6 to 999999999, was 5");
     }
 }

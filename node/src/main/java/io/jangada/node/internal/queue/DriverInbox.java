@@ -9,6 +9,7 @@ import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.budget.MemoryShare;
+import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
@@ -36,7 +37,7 @@ import java.util.function.IntSupplier;
  *
  * <p>One lock guards the queue and is held only to append to a list or to swap it.
  */
-public final class DriverInbox implements Transport.Receiver {
+public final class DriverInbox implements Transport.Receiver, PeerCodecs.CodecSource {
     /** An event for the driver. */
     public sealed interface Event {}
 
@@ -186,6 +187,7 @@ public final class DriverInbox implements Transport.Receiver {
     private volatile VersionSupport versionSupport = VersionSupport.DEFAULT;
     private volatile IntSupplier clusterVersion = () -> ClusterVersion.INITIAL;
     private volatile Set<ServerId> removedIds = Set.of();
+    private volatile @Nullable PeerCodecs codecs;
 
     /** {@code wake} runs after an event was added. */
     public DriverInbox(
@@ -301,6 +303,15 @@ public final class DriverInbox implements Transport.Receiver {
     /** Sets the ids for which {@link #isRemoved} is true. The set must not change afterwards. */
     public void publishRemoved(Set<ServerId> ids) {
         removedIds = ids;
+    }
+
+    public void publishCodecs(PeerCodecs published) {
+        codecs = published;
+    }
+
+    @Override
+    public @Nullable PeerCodecs codecs() {
+        return codecs;
     }
 
     @Override

@@ -60,6 +60,10 @@ public final class HandshakeErrors {
                             "protocol version differs: this member has $2, the peer has $1",
                             "upgrade the member with the lower version"),
                     new Kind(
+                            "command codec" + DIFFERS,
+                            "command codec differs: this member has $2, the peer has $1",
+                            "start all members with state machines whose codecs have one name"),
+                    new Kind(
                             INCARNATION,
                             "the peer knows this member with another data directory"
                                     + " (incarnation $2, now $3)",

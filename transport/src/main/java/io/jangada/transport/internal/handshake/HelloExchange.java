@@ -9,6 +9,7 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.BootClaim;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.Ruling;
+import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
@@ -58,6 +59,7 @@ public final class HelloExchange {
     private final Incarnations incarnations;
     private final BootExchange boots;
     private final FoundingExchange founding;
+    private final CodecExchange codecs = new CodecExchange();
 
     /** Founders with this cluster token or name may ask for their former cluster. */
     private volatile @Nullable String clusterToken;
@@ -82,6 +84,7 @@ public final class HelloExchange {
 
     /** Sets the member whose versions the hellos advertise, and that knows the removed ids. */
     public void attach(Receiver receiver) {
+        codecs.attach(receiver);
         member = receiver;
     }
 
@@ -192,6 +195,7 @@ public final class HelloExchange {
         Metadata headers = new Metadata();
         headers.put(HELLO_HEADER, hello.encode());
         boots.addPartners(headers);
+        codecs.advertise(headers);
         return headers;
     }
 
@@ -212,8 +216,16 @@ public final class HelloExchange {
         if (bytes == null) {
             return new Refused("the call has no hello header");
         }
+        CodecSupport codec = CodecExchange.supportOf(headers);
+        if (codec == null) {
+            return new Refused("the codecs header cannot be parsed");
+        }
         try {
-            return verify(HelloHeader.decode(bytes), BootExchange.partnersOf(headers), certificate);
+            return verify(
+                    HelloHeader.decode(bytes),
+                    BootExchange.partnersOf(headers),
+                    codec,
+                    certificate);
         } catch (Malformed ignored) {
             return new Refused("the hello header cannot be parsed");
         } catch (UncheckedIOException failure) {
@@ -238,6 +250,7 @@ public final class HelloExchange {
     private synchronized Verdict verify(
             HelloHeader hello,
             Map<ServerId, Long> partners,
+            CodecSupport codec,
             @Nullable X509Certificate certificate) {
         String mismatch = findMismatch(hello);
         if (mismatch != null) {
@@ -291,6 +304,10 @@ public final class HelloExchange {
         if (unsupported != null) {
             return new Refused(unsupported);
         }
+        String otherCodec = codecs.findMismatch(codec);
+        if (otherCodec != null) {
+            return new Refused(otherCodec);
+        }
         if (boots.hasOtherHistory(from, partners)) {
             founding.onOtherHistory(from);
             return new Refused(HandshakeErrors.OTHER_HISTORY);
@@ -311,6 +328,7 @@ public final class HelloExchange {
         }
         Accepted accepted =
                 new Accepted(from, type, hello.electionTimeoutMillis(), versions, claim);
+        codecs.onAccepted(from, codec);
         if (!verified) {
             return acceptProvisionally(accepted, hello, configured, certificate);
         }

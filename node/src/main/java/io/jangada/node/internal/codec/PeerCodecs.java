@@ -1,0 +1,100 @@
+package io.jangada.node.internal.codec;
+
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/**
+ * The codecs that the peers last advertised, which limit what this member proposes. Thread-safe.
+ */
+public final class PeerCodecs {
+    /** With this many entries, those of servers that are no members are dropped. */
+    private static final int ENTRIES_MAX = 256;
+
+    /** How a transport finds the codecs behind its receiver. */
+    public interface CodecSource {
+        @Nullable PeerCodecs codecs();
+    }
+
+    private final ServerId self;
+    private final CodecSupport own;
+    private final Supplier<Members> members;
+    private final Map<ServerId, CodecSupport> advertised = new ConcurrentHashMap<>();
+
+    /** The highest version that needs no check. It is unlimited unless the transport advertises. */
+    private final AtomicInteger admitted = new AtomicInteger(CodecSupport.VERSION_MAX);
+
+    public PeerCodecs(ServerId self, CodecSupport own, Supplier<Members> members) {
+        this.self = self;
+        this.own = own;
+        this.members = members;
+    }
+
+    public CodecSupport own() {
+        return own;
+    }
+
+    /** Called at the start of a transport that reports the peers' codecs. */
+    public void expectAdvertisements() {
+        admitted.set(1);
+    }
+
+    public void onAdvertised(ServerId peer, CodecSupport support) {
+        if (advertised.size() >= ENTRIES_MAX) {
+            advertised.keySet().retainAll(members.get().all());
+        }
+        advertised.put(peer, support);
+    }
+
+    /**
+     * Returns whether a command of this version may be proposed, which is once most voters are
+     * known to read it. It then stays so, or one downgraded member would hold up the others.
+     *
+     * @throws IllegalArgumentException if a member is known not to read it
+     */
+    public boolean admit(int version) {
+        if (version <= admitted.get()) {
+            return true;
+        }
+        Members current = members.get();
+        Set<ServerId> readers = new TreeSet<>();
+        for (ServerId member : current.all()) {
+            CodecSupport support = member.equals(self) ? own : advertised.get(member);
+            if (support == null) {
+                continue;
+            }
+            if (support.version() < version) {
+                throw new IllegalArgumentException(
+                        ("the command needs version %d of the codec \"%s\", but member %d has"
+                                        + " version %d; upgrade or remove that member first")
+                                .formatted(version, own.name(), member.value(), support.version()));
+            }
+            readers.add(member);
+        }
+        boolean majority =
+                isMajority(readers, current.voters())
+                        && (!current.isJoint() || isMajority(readers, current.outgoing()));
+        if (majority) {
+            admitted.accumulateAndGet(version, Math::max);
+        }
+        return majority;
+    }
+
+    private static boolean isMajority(Set<ServerId> readers, Set<ServerId> voters) {
+        return voters.stream().filter(readers::contains).count() > voters.size() / 2;
+    }
+
+    /** Whether a member is known to have no result codec, so that a session would stop it. */
+    public boolean isResultCodecMissing() {
+        return members.get().all().stream()
+                .anyMatch(member -> !advertised.getOrDefault(member, own).sessions());
+    }
+}
