@@ -24,7 +24,6 @@ final class ClientPortDirectory {
     private static final Bytes QUESTION = Bytes.owned(new byte[] {2});
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(1);
     private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
-    private static final int PEERS_MAX = 1024;
 
     /**
      * Stands for the port of a peer that has never answered. An empty one means that it has none.
@@ -34,6 +33,7 @@ final class ClientPortDirectory {
     private record Answer(long askedNanos, String previous, CompletableFuture<String> port) {}
 
     private final String own;
+    private final PeerContacts contacts = new PeerContacts();
 
     /** By the peer's address, so that the groups of a host share an answer. */
     private final LinkedHashMap<String, Answer> answers = new LinkedHashMap<>();
@@ -75,18 +75,11 @@ final class ClientPortDirectory {
 
     /** Names the processes with which this one shares any group. */
     CompletableFuture<ClientResponse> referToPeers(GroupLookup groups, RaftException absent) {
-        Map<String, CompletableFuture<String>> ports = new LinkedHashMap<>();
-        for (long group : groups.groups()) {
-            RaftNode<?> member = findRunning(groups, group);
-            if (member != null && ports.size() < PEERS_MAX) {
-                member.membership()
-                        .addresses()
-                        .forEach((id, address) ->
-                                ports.computeIfAbsent(
-                                        address, first -> portOf(member, id, address)));
-            }
-        }
-        return all(ports.values())
+        List<CompletableFuture<String>> ports = new ArrayList<>();
+        contacts.get(groups, System.nanoTime())
+                .forEach((address, contact) ->
+                        ports.add(portOf(contact.member(), contact.peerId(), address)));
+        return all(ports)
                 .thenApply(found ->
                         found.contains(UNKNOWN)
                                 ? new ClientResponse.Elsewhere(
@@ -98,15 +91,6 @@ final class ClientPortDirectory {
                                         absent.reason(),
                                         String.valueOf(absent.getMessage()),
                                         known(found)));
-    }
-
-    private static @Nullable RaftNode<?> findRunning(GroupLookup groups, long group) {
-        try {
-            RaftNode<?> member = groups.member(group);
-            return member.stopReason() == null ? member : null;
-        } catch (RaftException absent) {
-            return null;
-        }
     }
 
     private static Map<Long, String> peersOf(RaftNode<?> member) {
@@ -133,7 +117,7 @@ final class ClientPortDirectory {
                                     port.complete(response == null ? previous : response.text()));
             answer = new Answer(now, previous, port);
             answers.putLast(peerAddress, answer);
-            if (answers.size() > PEERS_MAX) {
+            if (answers.size() > PeerContacts.PEERS_MAX) {
                 answers.pollFirstEntry();
             }
         }

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /** The members of one process, as clients and administrators find them. Thread-safe. */
 interface GroupLookup {
@@ -19,6 +20,9 @@ interface GroupLookup {
      *     that is not running
      */
     RaftNode<?> member(long group);
+
+    /** Returns a number that changes after a group has started or ended, or has new members. */
+    long membershipVersion();
 
     /**
      * Returns the {@code host:port} at which the peers know this process, or null if they do not.
@@ -47,6 +51,11 @@ interface GroupLookup {
         }
 
         @Override
+        public long membershipVersion() {
+            return node.membership().hashCode();
+        }
+
+        @Override
         public @Nullable String peerAddress() {
             return new Membership(node.node().members()).addresses().get(node.id());
         }
@@ -58,10 +67,15 @@ interface GroupLookup {
     }
 
     /** The groups of a host. */
-    record OfHost(RaftHost<?> host) implements GroupLookup {
+    record OfHost(RaftHost<?> host, LongSupplier changes) implements GroupLookup {
         @Override
         public Collection<Long> groups() {
             return host.groups();
+        }
+
+        @Override
+        public long membershipVersion() {
+            return changes.getAsLong();
         }
 
         @Override

@@ -75,8 +75,8 @@ final class GroupSearch {
                 ask(others);
             }
             case ClientResponse.Failure failure -> {
-                // A port that no member names any more is probably gone for good.
-                if (!askedAllKnown) {
+                // A silent port that no member names any more is probably gone for good.
+                if (!askedAllKnown || failure.reason() == FailureReason.BUSY) {
                     addError(failure.reason(), failure.message());
                 }
             }

@@ -26,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Opens, closes and deletes the replicas of one host as its catalog says. Thread-safe; a method
@@ -48,6 +49,8 @@ final class HostedReplicas<R> {
 
     /** The directories that a member or a state machine may still use. */
     private final Map<Long, ReplicaDirectory> inUse = new ConcurrentHashMap<>();
+
+    private final AtomicLong changes = new AtomicLong();
 
     HostedReplicas(
             HostStorage storage, ReplicaOpener<R> opener, GroupTasks tasks, RequestGate gate) {
@@ -202,6 +205,7 @@ final class HostedReplicas<R> {
             RaftNode<R> node =
                     opener.start(catalog.get(group), acquire(group), new Reviewer(group));
             nodes.put(group, node);
+            changes.incrementAndGet();
             failures.remove(group);
             return node;
         } catch (Throwable failure) { // An error in one group's code must stop no other.
@@ -232,6 +236,7 @@ final class HostedReplicas<R> {
         RaftNode<R> node = nodes.get(group);
         if (node != null) {
             node.refuseRequests("group " + group + " " + why);
+            changes.incrementAndGet();
             node.close();
             storeHosts(group);
         }
@@ -308,6 +313,7 @@ final class HostedReplicas<R> {
         }
 
         private void prompt() {
+            changes.incrementAndGet();
             var unused =
                     tasks.submit(group, () -> gate.stopped() == null && review(group))
                             .exceptionally(failure -> {
@@ -316,6 +322,11 @@ final class HostedReplicas<R> {
                                 return false;
                             });
         }
+    }
+
+    /** Grows after a replica has started or stopped, or has learned of new members. */
+    long changes() {
+        return changes.get();
     }
 
     Map<Long, RaftNode<R>> nodes() {

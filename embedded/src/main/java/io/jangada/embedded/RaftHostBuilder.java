@@ -158,7 +158,7 @@ public final class RaftHostBuilder<R> {
         HostSettings settings = settings();
         HostRuntime<R> runtime = HostRuntime.start(settings, factory);
         RaftHost<R> host = new RaftHost<>(settings, runtime);
-        runtime.remote.serve(new GroupLookup.OfHost(host));
+        runtime.remote.serve(new GroupLookup.OfHost(host, runtime.replicas::changes));
         return host;
     }
 

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
 /** A client against scripted ports, for sequences that a real cluster produces only by chance. */
@@ -48,6 +49,14 @@ final class ClientRetryTest {
 
     private ClientCallServer serve(String port, Function<ClientRequest, ClientResponse> script)
             throws IOException {
+        return serve(port, _ -> route, script);
+    }
+
+    private ClientCallServer serve(
+            String port,
+            LongFunction<ClientResponse> locate,
+            Function<ClientRequest, ClientResponse> script)
+            throws IOException {
         return new ClientCallServer(
                 PeerUrls.parse("http://" + port),
                 null,
@@ -57,7 +66,7 @@ final class ClientRetryTest {
                         ClientRequest request = ClientRequest.decode(bytes);
                         ClientResponse response =
                                 switch (request.kind()) {
-                                    case LOCATE -> route;
+                                    case LOCATE -> locate.apply(request.group());
                                     case OPEN_SESSION ->
                                             success(
                                                     Bytes.utf8(
@@ -139,5 +148,27 @@ final class ClientRetryTest {
                 .allMatch(outcome -> outcome.join() instanceof RaftOutcome.Unknown);
         assertThat(stuck.subList(4, 12))
                 .allMatch(outcome -> outcome.join() instanceof RaftOutcome.Rejected);
+    }
+
+    @Test
+    void doesNotCallAGroupUnknownWhileAKnownHostIsBusy() throws IOException {
+        String second = "127.0.0.1:" + FreePorts.free();
+        route = new ClientResponse.Route(1, List.of(second));
+        var unknown = new ClientResponse.Elsewhere(FailureReason.INVALID, "unknown", List.of());
+        var busy = new ClientResponse.Failure(FailureReason.BUSY, "busy", false);
+        AtomicLong searches = new AtomicLong();
+        try (var _ = serve(first, group -> group == 1 ? route : unknown, _ -> LOST);
+                var _ =
+                        serve(
+                                second,
+                                group ->
+                                        group == 2 && searches.getAndIncrement() == 0
+                                                ? busy
+                                                : route,
+                                request -> result(request.group()));
+                var client = WordCounts.client(first).build()) {
+            assertThat(client.query(1, WordCounts.COUNT, "").join()).isEqualTo(1);
+            assertThat(client.query(2, WordCounts.COUNT, "").join()).isEqualTo(2);
+        }
     }
 }

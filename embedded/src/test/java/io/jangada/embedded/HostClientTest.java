@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 final class HostClientTest extends ClusterTestBase {
     private RaftHostBuilder<Long> host(long id) {
@@ -44,5 +45,35 @@ final class HostClientTest extends ClusterTestBase {
     void theClientPortIsAPartOfTheHostsBudget() {
         assertThatThrownBy(() -> host(1).memoryBudget(64 << 20).start().close())
                 .hasMessageContaining("memoryBudget less the client port's");
+    }
+
+    @Test
+    void aStoppedReplicaHidesNoOtherGroupOfItsHost() throws IOException {
+        try (var a = host(1).start();
+                var b = host(2).start();
+                var client = WordCounts.client(cluster.address(101)).build()) {
+            a.createGroup(0, List.of(a.address(), b.address())).join();
+            a.createGroup(1, List.of(a.address(), b.address())).join();
+            b.createGroup(7, List.of(b.address())).join();
+            b.group(0).close();
+
+            assertThat(client.query(7, COUNT, "a").join()).isZero();
+        }
+    }
+
+    @Test
+    void referralsShareOneVisitOfTheGroupsUntilItIsOutdated() throws IOException {
+        try (var a = host(1).start()) {
+            AtomicLong changes = new AtomicLong();
+            GroupLookup groups = new GroupLookup.OfHost(a, changes::get);
+            PeerContacts contacts = new PeerContacts();
+            var first = contacts.get(groups, 0);
+            assertThat(contacts.get(groups, 1)).isSameAs(first);
+
+            changes.incrementAndGet();
+            var second = contacts.get(groups, 1);
+            assertThat(second).isNotSameAs(first);
+            assertThat(contacts.get(groups, 2 + PeerContacts.FRESH_NANOS)).isNotSameAs(second);
+        }
     }
 }

@@ -4,9 +4,11 @@ import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
+import javax.security.auth.x500.X500Principal;
 
 /** Accepts a certificate of the clients' authority, provided that the peer port would refuse it. */
 public final class ClientTrust extends X509ExtendedTrustManager {
@@ -35,6 +37,26 @@ public final class ClientTrust extends X509ExtendedTrustManager {
                                     .formatted(client.getSubjectX500Principal()));
                 }
             }
+            requireKnownIssuer(client);
+        }
+    }
+
+    /**
+     * An issuer that neither side lists could descend from the members' authority, unless it has
+     * issued that one too. A root is its own issuer.
+     */
+    private void requireKnownIssuer(X509Certificate authority) throws CertificateException {
+        X500Principal issuer = authority.getIssuerX500Principal();
+        boolean listed =
+                Stream.of(clients.getAcceptedIssuers())
+                        .anyMatch(client -> client.getSubjectX500Principal().equals(issuer));
+        boolean common =
+                Stream.of(peers.getAcceptedIssuers())
+                        .anyMatch(peer -> peer.getIssuerX500Principal().equals(issuer));
+        if (!listed && !common) {
+            throw new CertificateException(
+                    "the clients' authority %s is signed by %s, which may descend from the members' authority; give clients a root authority, or one with the same issuer as the members'"
+                            .formatted(authority.getSubjectX500Principal(), issuer));
         }
     }
 

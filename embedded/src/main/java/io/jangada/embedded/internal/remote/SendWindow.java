@@ -1,5 +1,7 @@
 package io.jangada.embedded.internal.remote;
 
+import io.jangada.node.session.SessionLimits;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.LinkedHashSet;
@@ -18,6 +20,9 @@ public final class SendWindow {
     /** Every window may hold this much, so that stuck groups stop no other. */
     private static final long GUARANTEED_BYTES = 64 << 10;
 
+    /** Small requests beyond the window of a session wait here, and do not poll for a place. */
+    private static final int REQUEST_BYTES_MIN = (int) (CLIENT_BYTES / 2 / SessionLimits.WINDOW);
+
     private final AtomicLong clientBytes;
     private final LinkedHashSet<Permit> waiting = new LinkedHashSet<>();
     private long heldBytes;
@@ -28,7 +33,7 @@ public final class SendWindow {
     }
 
     public Permit enqueue(int bytes) {
-        Permit permit = new Permit(bytes);
+        Permit permit = new Permit(Math.max(bytes, REQUEST_BYTES_MIN));
         waiting.add(permit);
         grant();
         return permit;
