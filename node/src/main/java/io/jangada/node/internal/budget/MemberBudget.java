@@ -81,7 +81,10 @@ public final class MemberBudget {
         return host == null ? 1 : host.timers.slowdown(hasLeader, electionTimeoutNanos);
     }
 
-    /** Returns everything to the host. A second call does nothing. */
+    /** See {@link TimerLoad#commitWaitNanos}. */
+public long commitWaitNanos() { return host == null ? 0 : host.timers.commitWaitNanos(); }
+
+/** Returns everything to the host. A second call does nothing. */
     public synchronized void close() {
         if (host != null && open) {
             setAwake(false);

@@ -19,7 +19,13 @@ public final class TimerLoad {
     /** An election takes about ten turns in a row, and should fit into half of its timeout. */
     private static final int WAITS_PER_TIMEOUT = 20;
 
-    private static final double WAIT_HALF_LIFE_NANOS = 1e9;
+    /** A commit takes about this many turns in a row, on the Raft and log threads of two hosts. */
+private static final int WAITS_PER_COMMIT = 8;
+
+/** A shorter wait is the latency of a wake-up, and no queue. */
+private static final long CONTENDED_WAIT_NANOS = 500_000;
+
+private static final double WAIT_HALF_LIFE_NANOS = 1e9;
 
     private final AtomicInteger awake = new AtomicInteger();
 
@@ -48,4 +54,10 @@ public final class TimerLoad {
         long byWait = waitNanos * WAITS_PER_TIMEOUT / electionTimeoutNanos;
         return Math.clamp(Math.max(byCount, byWait), 1, SLOWDOWN_MAX);
     }
+
+/** Returns how long a commit may wait for turns, or 0 if the members do not contend for them. */
+public long commitWaitNanos() {
+long nanos = waitNanos;
+return nanos < CONTENDED_WAIT_NANOS || awake.get() < 2 ? 0 : nanos * WAITS_PER_COMMIT;
+}
 }

@@ -309,8 +309,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         diskFull = member.isDiskFull();
         quiescence.followHostLoad();
         boolean ticked =
-                turnNanos - lastTickNanos >= member.config().tick()
-                        || protocol.nanosUntilElection(facts(), turnNanos) <= 0;
+                turnNanos - lastTickNanos >= pacer.tickNanos(protocol) || protocol.nanosUntilElection(facts(), turnNanos) <= 0;
         if (ticked) {
             proposals.forwarder().unblock();
         }

@@ -16,7 +16,10 @@ final class TickPacer {
     /** A leadership transfer, which is the longest exchange with a deadline, takes at most two. */
     private static final int IDLE_AFTER_ELECTION_TIMEOUTS = 2;
 
-    private final long tickNanos;
+    /** Ticks also retry what a queue has refused, and that should not take seconds. */
+private static final int TICK_SLOWDOWN_MAX = 8;
+
+private final long tickNanos;
     private final long heartbeatNanos;
     private final long idleAfterNanos;
 
@@ -50,7 +53,12 @@ final class TickPacer {
         }
     }
 
-    /** Returns at least one tick. */
+    /** The least time between two ticks. A busy host stretches it like the timers, up to a limit. */
+long tickNanos(Protocol protocol) {
+return protocol.isQuiet() ? tickNanos : tickNanos * Math.min(protocol.slowdown(), TICK_SLOWDOWN_MAX);
+}
+
+/** Returns at least one tick. */
     long sleepNanosMax(Protocol protocol, long now) {
         Raft raft = protocol.core();
         if (now - workedAtNanos < idleAfterNanos

@@ -18,6 +18,9 @@ import java.util.List;
  * unless a command joins in its second half, and several useless delays in a row suspend batching
  * for a while.
  *
+  * <p>On a host whose drivers wait for their turns, pipelining only multiplies the turns. A leader
+ * there also delays a small batch until the previous one has committed, like Nagle's algorithm.
+ *
  * <p>The driver wakes by itself when a delay ends, so proposals that arrive meanwhile do not wake
  * it.
  */
@@ -41,6 +44,9 @@ public final class ProposalBatcher {
 
     private long intervalNanos;
 
+/** How long after the last batch the next one may wait for its commit. */
+private long commitWaitNanos;
+
     /** The number of commands that the last check held back. */
     private int delayedCommands;
 
@@ -55,12 +61,16 @@ public final class ProposalBatcher {
     private int uselessDelays;
     private long lastDelayNanos;
 
-    /**
-     * Holds a Forward message for the next batch while batching is active. Returns whether it did.
+    /** Sets the longest wait for the last batch to commit; 0 once it has, or to pipeline. */
+void setCommitWait(long nanos) { commitWaitNanos = nanos; }
+
+private long delayNanos() { return Math.max(intervalNanos, commitWaitNanos); }
+
+/**
+ * Holds a Forward message for the next batch while batching is active. Returns whether it did.
      */
     public boolean tryHold(DriverInbox.FrameReceived received) {
-        if (intervalNanos == 0
-                || !(received.frame().message() instanceof Message.Forward forward)) {
+        if (delayNanos() == 0 || !(received.frame().message() instanceof Message.Forward forward)) {
             return false;
         }
         forwards.add(received);
@@ -86,9 +96,7 @@ public final class ProposalBatcher {
                 && (forwardedSinceCheck || newestLocalNanos - lastBatchNanos >= 0)) {
             long remainingNanos = remainingNanos(forwardedSinceCheck ? now : newestLocalNanos);
             delayed |= remainingNanos > 0;
-            joinedLate |=
-                    (delayedCommands > 0 || localCommands > 1)
-                            && remainingNanos < intervalNanos / 2;
+            joinedLate |= (delayedCommands > 0 || localCommands > 1) && remainingNanos < delayNanos() / 2;
         }
         forwardedSinceCheck = false;
         if (count > 0
@@ -140,6 +148,6 @@ public final class ProposalBatcher {
     }
 
     private long remainingNanos(long now) {
-        return intervalNanos == 0 ? 0 : intervalNanos - (now - lastBatchNanos);
+        return delayNanos() == 0 ? 0 : delayNanos() - (now - lastBatchNanos);
     }
 }

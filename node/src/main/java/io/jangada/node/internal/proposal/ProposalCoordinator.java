@@ -1,5 +1,6 @@
 package io.jangada.node.internal.proposal;
 
+import io.jangada.raft.Status;
 import io.jangada.node.Config;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
@@ -80,12 +81,19 @@ public final class ProposalCoordinator<R> {
             forwarder.resendNewest();
         }
         forwarder.collect();
+batcher.setCommitWait(commitWaitNanos());
         boolean due =
                 batcher.checkDue(now, forwarder.unsentCount(), forwarder.newestProposedAt(now));
         boolean proposed = due && propose(now, receive);
-        proposals.setWakeThreshold(batcher.armTimer(now));
-        return proposed;
-    }
+        if (proposed) { batcher.setCommitWait(commitWaitNanos()); }
+proposals.setWakeThreshold(batcher.armTimer(now)); return proposed; }
+
+private long commitWaitNanos() {
+long nanos = leader.isSelf() ? member.budget().commitWaitNanos() : 0;
+if (nanos == 0 || proposals.bytes() >= ProposalBatcher.FULL_BATCH_BYTES) { return 0; }
+Status status = runner.protocol().core().status();
+return status.commitIndex() < status.lastLogIndex() ? Math.min(nanos, member.electionTimeoutNanos()) : 0;
+}
 
     /** Whether a proposal of this member was forwarded to another member and is not applied yet. */
     private boolean hasForwardedProposals() {
