@@ -116,7 +116,7 @@ final class FollowerReports {
         }
         return hasApplied(peer, commitIndex)
                 ? state.timeoutNanos
-                : state.settings.core().heartbeat();
+                : Math.min(state.timeoutNanos, state.settings.core().heartbeat() * state.quiescence.slowdown());
     }
 
     /** Asks the followers now, and at every tick until they have passed the returned barrier. */

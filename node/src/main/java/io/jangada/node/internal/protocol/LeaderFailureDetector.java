@@ -104,17 +104,18 @@ final class LeaderFailureDetector {
      * Gives a candidate whose pre-vote this member has granted the time to win. Each follower
      * counts its turn from its own close, so turns can coincide. A granted vote needs no such rule,
      * because its new term drops the suspicion.
-     */
-    void onSent(ServerId to, Message message) {
+ *
+ * @param slowdown of a busy host, on which the candidate needs longer
+ */
+void onSent(ServerId to, Message message, int slowdown) {
         if (!isGrantedPreVote(message)) {
             return;
         }
-        if (suspect != null) {
-            postpone(RuleTimer.MISSED_HEARTBEAT, graceNanos);
+        if (suspect != null) { postpone(RuleTimer.MISSED_HEARTBEAT, graceNanos * slowdown);
         }
         if (campaign == Campaign.RUNNING && hasEarlierTurn(to)) {
             campaign = Campaign.YIELDED;
-            timers.start(RuleTimer.YIELD, graceNanos);
+            timers.start(RuleTimer.YIELD, graceNanos * slowdown);
         }
     }
 

@@ -150,7 +150,7 @@ final class ProtocolState {
                 if (readmission.allows(facts.admission(), plain)
                         && (!(message instanceof Message.PreVote)
                                 || campaigns.admitPreVote(isCaughtUp() && !declinesLeadership()))) {
-                    failover.onSent(to, message);
+                    failover.onSent(to, message, quiescence.slowdown());
                     emit(new ProtocolOutput.Send(to, plain));
                 }
             }
