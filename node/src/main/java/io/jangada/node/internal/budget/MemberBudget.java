@@ -29,6 +29,7 @@ public final class MemberBudget {
     private final @Nullable HostBudget host;
     private boolean open;
     private boolean awake;
+    private boolean leaderless;
 
     public MemberBudget(@Nullable HostBudget host) {
         this.host = host;
@@ -76,18 +77,29 @@ public final class MemberBudget {
         }
     }
 
+    /** Counts the member in its host's {@link TimerLoad} while it is open and knows no leader. */
+    public synchronized void setLeaderless(boolean now) {
+        if (host != null && open && leaderless != now) {
+            leaderless = now;
+            host.timers.addLeaderless(now ? 1 : -1);
+        }
+    }
+
     /** See {@link TimerLoad#slowdown}. */
     public int timerSlowdown(boolean hasLeader, long electionTimeoutNanos) {
         return host == null ? 1 : host.timers.slowdown(hasLeader, electionTimeoutNanos);
     }
 
     /** See {@link TimerLoad#commitWaitNanos}. */
-public long commitWaitNanos() { return host == null ? 0 : host.timers.commitWaitNanos(); }
+    public long commitWaitNanos() {
+        return host == null ? 0 : host.timers.commitWaitNanos();
+    }
 
-/** Returns everything to the host. A second call does nothing. */
+    /** Returns everything to the host. A second call does nothing. */
     public synchronized void close() {
         if (host != null && open) {
             setAwake(false);
+            setLeaderless(false);
             open = false;
             host.resize(HostBudget.MEMBER_BYTES);
             proposals.close();

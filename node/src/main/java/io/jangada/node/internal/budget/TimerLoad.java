@@ -20,14 +20,15 @@ public final class TimerLoad {
     private static final int WAITS_PER_TIMEOUT = 20;
 
     /** A commit takes about this many turns in a row, on the Raft and log threads of two hosts. */
-private static final int WAITS_PER_COMMIT = 8;
+    private static final int WAITS_PER_COMMIT = 8;
 
-/** A shorter wait is the latency of a wake-up, and no queue. */
-private static final long CONTENDED_WAIT_NANOS = 500_000;
+    /** A shorter wait is the latency of a wake-up, and no queue. */
+    private static final long CONTENDED_WAIT_NANOS = 500_000;
 
-private static final double WAIT_HALF_LIFE_NANOS = 1e9;
+    private static final double WAIT_HALF_LIFE_NANOS = 1e9;
 
     private final AtomicInteger awake = new AtomicInteger();
+    private final AtomicInteger leaderless = new AtomicInteger();
 
     // The longest recent wait, which decays. Only the Raft thread writes both.
     private volatile long waitNanos;
@@ -48,16 +49,27 @@ private static final double WAIT_HALF_LIFE_NANOS = 1e9;
         awake.addAndGet(members);
     }
 
+    /**
+     * Counts members that have lost their leader, or with a negative number, found one or stopped.
+     */
+    void addLeaderless(int members) {
+        leaderless.addAndGet(members);
+    }
+
     /** Returns by which factor a member slows its timers; 1 for full pace. */
     public int slowdown(boolean hasLeader, long electionTimeoutNanos) {
-        int byCount = awake.get() / MEMBERS_AT_FULL_PACE / (hasLeader ? 1 : LEADERLESS_SPEEDUP);
+        int byCount =
+                (hasLeader ? awake.get() : leaderless.get() / LEADERLESS_SPEEDUP)
+                        / MEMBERS_AT_FULL_PACE;
         long byWait = waitNanos * WAITS_PER_TIMEOUT / electionTimeoutNanos;
         return Math.clamp(Math.max(byCount, byWait), 1, SLOWDOWN_MAX);
     }
 
-/** Returns how long a commit may wait for turns, or 0 if the members do not contend for them. */
-public long commitWaitNanos() {
-long nanos = waitNanos;
-return nanos < CONTENDED_WAIT_NANOS || awake.get() < 2 ? 0 : nanos * WAITS_PER_COMMIT;
-}
+    /**
+     * Returns how long a commit may wait for turns, or 0 if the members do not contend for them.
+     */
+    public long commitWaitNanos() {
+        long nanos = waitNanos;
+        return nanos < CONTENDED_WAIT_NANOS || awake.get() < 2 ? 0 : nanos * WAITS_PER_COMMIT;
+    }
 }

@@ -309,7 +309,8 @@ public final class Driver<R> implements Part, ProtocolRunner {
         diskFull = member.isDiskFull();
         quiescence.followHostLoad();
         boolean ticked =
-                turnNanos - lastTickNanos >= pacer.tickNanos(protocol) || protocol.nanosUntilElection(facts(), turnNanos) <= 0;
+                turnNanos - lastTickNanos >= pacer.tickNanos(protocol)
+                        || protocol.nanosUntilElection(facts(), turnNanos) <= 0;
         if (ticked) {
             proposals.forwarder().unblock();
         }

@@ -57,6 +57,7 @@ final class QuiescenceCoordinator {
         }
         asleep.set(runner.protocol().isQuiet());
         member.budget().setAwake(!runner.protocol().isQuiet());
+        member.budget().setLeaderless(runner.leader().id() == null);
     }
 
     /**

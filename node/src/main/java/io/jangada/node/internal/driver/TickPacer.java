@@ -17,9 +17,9 @@ final class TickPacer {
     private static final int IDLE_AFTER_ELECTION_TIMEOUTS = 2;
 
     /** Ticks also retry what a queue has refused, and that should not take seconds. */
-private static final int TICK_SLOWDOWN_MAX = 8;
+    private static final int TICK_SLOWDOWN_MAX = 8;
 
-private final long tickNanos;
+    private final long tickNanos;
     private final long heartbeatNanos;
     private final long idleAfterNanos;
 
@@ -53,12 +53,16 @@ private final long tickNanos;
         }
     }
 
-    /** The least time between two ticks. A busy host stretches it like the timers, up to a limit. */
-long tickNanos(Protocol protocol) {
-return protocol.isQuiet() ? tickNanos : tickNanos * Math.min(protocol.slowdown(), TICK_SLOWDOWN_MAX);
-}
+    /**
+     * The least time between two ticks. A busy host stretches it like the timers, up to a limit.
+     */
+    long tickNanos(Protocol protocol) {
+        return protocol.isQuiet()
+                ? tickNanos
+                : tickNanos * Math.min(protocol.slowdown(), TICK_SLOWDOWN_MAX);
+    }
 
-/** Returns at least one tick. */
+    /** Returns at least one tick. */
     long sleepNanosMax(Protocol protocol, long now) {
         Raft raft = protocol.core();
         if (now - workedAtNanos < idleAfterNanos

@@ -18,7 +18,7 @@ import java.util.List;
  * unless a command joins in its second half, and several useless delays in a row suspend batching
  * for a while.
  *
-  * <p>On a host whose drivers wait for their turns, pipelining only multiplies the turns. A leader
+ * <p>On a host whose drivers wait for their turns, pipelining only multiplies the turns. A leader
  * there also delays a small batch until the previous one has committed, like Nagle's algorithm.
  *
  * <p>The driver wakes by itself when a delay ends, so proposals that arrive meanwhile do not wake
@@ -44,8 +44,8 @@ public final class ProposalBatcher {
 
     private long intervalNanos;
 
-/** How long after the last batch the next one may wait for its commit. */
-private long commitWaitNanos;
+    /** How long after the last batch the next one may wait for its commit. */
+    private long commitWaitNanos;
 
     /** The number of commands that the last check held back. */
     private int delayedCommands;
@@ -62,12 +62,16 @@ private long commitWaitNanos;
     private long lastDelayNanos;
 
     /** Sets the longest wait for the last batch to commit; 0 once it has, or to pipeline. */
-void setCommitWait(long nanos) { commitWaitNanos = nanos; }
+    void setCommitWait(long nanos) {
+        commitWaitNanos = nanos;
+    }
 
-private long delayNanos() { return Math.max(intervalNanos, commitWaitNanos); }
+    private long delayNanos() {
+        return Math.max(intervalNanos, commitWaitNanos);
+    }
 
-/**
- * Holds a Forward message for the next batch while batching is active. Returns whether it did.
+    /**
+     * Holds a Forward message for the next batch while batching is active. Returns whether it did.
      */
     public boolean tryHold(DriverInbox.FrameReceived received) {
         if (delayNanos() == 0 || !(received.frame().message() instanceof Message.Forward forward)) {
@@ -96,7 +100,8 @@ private long delayNanos() { return Math.max(intervalNanos, commitWaitNanos); }
                 && (forwardedSinceCheck || newestLocalNanos - lastBatchNanos >= 0)) {
             long remainingNanos = remainingNanos(forwardedSinceCheck ? now : newestLocalNanos);
             delayed |= remainingNanos > 0;
-            joinedLate |= (delayedCommands > 0 || localCommands > 1) && remainingNanos < delayNanos() / 2;
+            joinedLate |=
+                    (delayedCommands > 0 || localCommands > 1) && remainingNanos < delayNanos() / 2;
         }
         forwardedSinceCheck = false;
         if (count > 0

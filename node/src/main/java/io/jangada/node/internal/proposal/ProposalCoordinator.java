@@ -1,6 +1,5 @@
 package io.jangada.node.internal.proposal;
 
-import io.jangada.raft.Status;
 import io.jangada.node.Config;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
@@ -21,6 +20,7 @@ import io.jangada.node.storage.Payload;
 import io.jangada.raft.Input;
 import io.jangada.raft.Raft;
 import io.jangada.raft.Sizes;
+import io.jangada.raft.Status;
 
 import java.util.Arrays;
 import java.util.List;
@@ -81,19 +81,27 @@ public final class ProposalCoordinator<R> {
             forwarder.resendNewest();
         }
         forwarder.collect();
-batcher.setCommitWait(commitWaitNanos());
+        batcher.setCommitWait(commitWaitNanos());
         boolean due =
                 batcher.checkDue(now, forwarder.unsentCount(), forwarder.newestProposedAt(now));
         boolean proposed = due && propose(now, receive);
-        if (proposed) { batcher.setCommitWait(commitWaitNanos()); }
-proposals.setWakeThreshold(batcher.armTimer(now)); return proposed; }
+        if (proposed) {
+            batcher.setCommitWait(commitWaitNanos());
+        }
+        proposals.setWakeThreshold(batcher.armTimer(now));
+        return proposed;
+    }
 
-private long commitWaitNanos() {
-long nanos = leader.isSelf() ? member.budget().commitWaitNanos() : 0;
-if (nanos == 0 || proposals.bytes() >= ProposalBatcher.FULL_BATCH_BYTES) { return 0; }
-Status status = runner.protocol().core().status();
-return status.commitIndex() < status.lastLogIndex() ? Math.min(nanos, member.electionTimeoutNanos()) : 0;
-}
+    private long commitWaitNanos() {
+        long nanos = leader.isSelf() ? member.budget().commitWaitNanos() : 0;
+        if (nanos == 0 || proposals.bytes() >= ProposalBatcher.FULL_BATCH_BYTES) {
+            return 0;
+        }
+        Status status = runner.protocol().core().status();
+        return status.commitIndex() < status.lastLogIndex()
+                ? Math.min(nanos, member.electionTimeoutNanos())
+                : 0;
+    }
 
     /** Whether a proposal of this member was forwarded to another member and is not applied yet. */
     private boolean hasForwardedProposals() {

@@ -116,7 +116,9 @@ final class FollowerReports {
         }
         return hasApplied(peer, commitIndex)
                 ? state.timeoutNanos
-                : Math.min(state.timeoutNanos, state.settings.core().heartbeat() * state.quiescence.slowdown());
+                : Math.min(
+                        state.timeoutNanos,
+                        state.settings.core().heartbeat() * state.quiescence.slowdown());
     }
 
     /** Asks the followers now, and at every tick until they have passed the returned barrier. */

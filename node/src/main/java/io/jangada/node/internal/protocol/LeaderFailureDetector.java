@@ -104,18 +104,23 @@ final class LeaderFailureDetector {
      * Gives a candidate whose pre-vote this member has granted the time to win. Each follower
      * counts its turn from its own close, so turns can coincide. A granted vote needs no such rule,
      * because its new term drops the suspicion.
- *
- * @param slowdown of a busy host, on which the candidate needs longer
- */
-void onSent(ServerId to, Message message, int slowdown) {
+     *
+     * @param slowdown of a busy host, on which the candidate needs longer
+     */
+    void onSent(ServerId to, Message message, int slowdown) {
         if (!isGrantedPreVote(message)) {
             return;
         }
-        if (suspect != null) { postpone(RuleTimer.MISSED_HEARTBEAT, graceNanos * slowdown);
+        long headStartNanos =
+                Math.max(
+                        graceNanos,
+                        Math.min(graceNanos * slowdown, settings.core().electionTimeoutMin()));
+        if (suspect != null) {
+            postpone(RuleTimer.MISSED_HEARTBEAT, headStartNanos);
         }
         if (campaign == Campaign.RUNNING && hasEarlierTurn(to)) {
             campaign = Campaign.YIELDED;
-            timers.start(RuleTimer.YIELD, graceNanos * slowdown);
+            timers.start(RuleTimer.YIELD, headStartNanos);
         }
     }
 

@@ -15,6 +15,8 @@ class TimerLoadTest {
         assertThat(load.slowdown(true, SECOND)).isOne();
         load.addAwake(961);
         assertThat(load.slowdown(true, SECOND)).isEqualTo(50);
+        assertThat(load.slowdown(false, SECOND)).as("the last election of many").isOne();
+        load.addLeaderless(1000);
         assertThat(load.slowdown(false, SECOND)).isEqualTo(6);
         load.addAwake(9000);
         assertThat(load.slowdown(true, SECOND)).isEqualTo(128);

@@ -417,16 +417,21 @@ class QuiescenceTest {
         assertNoCampaign();
     }
 
-    @Test void slowedFollowerWaitsLongerForTheCandidateThatItSupports() {
-VirtualMember leader = startQuietOnHosts();
-cluster.all().forEach(this::slowDown);
-lost = each -> each instanceof PeerMessage.Core core && core.message() instanceof Message.PreVoteReply;
-disconnect(leader);
-cluster.run(2 * TIMEOUT);
-assertThat(sent).filteredOn(lost).as("responses to pre-votes").hasSize(1);
-}
+    @Test
+    void slowedFollowerWaitsLongerForTheCandidateThatItSupports() {
+        VirtualMember leader = startQuietOnHosts();
+        cluster.all().forEach(this::slowDown);
+        lost =
+                each ->
+                        each instanceof PeerMessage.Core core
+                                && core.message() instanceof Message.PreVoteReply;
+        disconnect(leader);
+        cluster.run(TIMEOUT);
+        assertThat(sent).filteredOn(lost).as("responses to pre-votes").hasSize(1);
+    }
 
-@Test void slowedLeaderKeepsFollowersThatRunAtFullPace() {
+    @Test
+    void slowedLeaderKeepsFollowersThatRunAtFullPace() {
         VirtualMember leader = startQuietOnHosts();
         slowDown(leader);
         lost = PeerMessage.Progress.class::isInstance; // The group stays awake.
