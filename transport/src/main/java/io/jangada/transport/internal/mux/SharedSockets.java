@@ -125,7 +125,8 @@ public final class SharedSockets implements AutoCloseable {
                                     .addMethod(LinkProtocol.LINK, inbound)
                                     .build())
                     .addService(LinkProtocol.refusePlainMembers());
-            extraServices.forEach(builder::addService);
+            // A method reference would link to a superclass that older versions of gRPC lack.
+            builder.addServices(extraServices);
             server = builder.build().start();
         } catch (IOException failure) {
             throw new IOException(
