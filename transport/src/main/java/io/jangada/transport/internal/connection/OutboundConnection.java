@@ -459,6 +459,9 @@ public final class OutboundConnection {
     }
 
     private void logFailure(Attempt current, Status status) {
+        if (!refused && status.getCause() == null && !LOG.isLoggable(routineLevel())) {
+            return; // A lost host ends thousands of streams, just before their elections.
+        }
         String reason = describeFailure(status, current.address);
         String where = peer + " at " + current + ", " + type + ": ";
         if (isOutOfMemory(status.getCause())) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 
 /**
  * Logs at most one warning per interval, by default a second, so that a flood of bad input does not
@@ -18,6 +19,7 @@ public final class RateLimitedLog {
     private static final int LINE_CHARACTERS_MAX = 1024;
     private static final long REPEAT_NANOS = Duration.ofSeconds(10).toNanos();
     static final int CONDITIONS_MAX = 64;
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
 
     private final Logger log;
     private final Level level;
@@ -121,6 +123,6 @@ public final class RateLimitedLog {
                 line.length() > LINE_CHARACTERS_MAX
                         ? line.substring(0, LINE_CHARACTERS_MAX) + "..."
                         : line;
-        return truncated.replaceAll("\\p{Cntrl}", "?");
+        return CONTROL.matcher(truncated).replaceAll("?");
     }
 }
