@@ -25,6 +25,7 @@ record HostRequest(
         RESERVE,
         START,
         AWAIT_READY,
+        READMIT,
         REMOVE,
         DELETE,
         MOVE

@@ -158,9 +158,15 @@ final class HostRuntime<R> {
                         callbacks,
                         leadership,
                         new GroupLogs(scheduler));
-        replicas = new HostedReplicas<>(storage, opener, new GroupTasks(lifecycle), gate);
-        tools = new ReplicaTools<>(storage, opener, replicas);
         calls = new HostCalls(settings, sockets, gate, this::execute);
+        replicas =
+                new HostedReplicas<>(
+                        storage,
+                        opener,
+                        new GroupTasks(lifecycle),
+                        gate,
+                        new ReplicaReadmissions(storage, calls, opener, lifecycle));
+        tools = new ReplicaTools<>(storage, opener, replicas);
     }
 
     private static HostStorage openStorage(
@@ -194,6 +200,8 @@ final class HostRuntime<R> {
     private CompletableFuture<Void> awaitGroup(HostRequest request, CatalogEntry own) {
         return switch (request.step()) {
             case AWAIT_READY -> replicas.require(own.group()).awaitReady();
+            case READMIT ->
+                    ReplicaReadmissions.grant(replicas.require(own.group()), own, request.entry());
             case MOVE -> moveInTurn(request, own);
             case DESCRIBE, CHECK, RESERVE, START, REMOVE, DELETE -> CompletableFuture.allOf();
         };

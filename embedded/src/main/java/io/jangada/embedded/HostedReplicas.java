@@ -40,6 +40,7 @@ final class HostedReplicas<R> {
     private final ReplicaOpener<R> opener;
     private final GroupTasks tasks;
     private final RequestGate gate;
+    private final ReplicaReadmissions readmissions;
 
     /** A member that has stopped stays here, and tells its callers why. */
     private final Map<Long, RaftNode<R>> nodes = new ConcurrentHashMap<>();
@@ -53,12 +54,17 @@ final class HostedReplicas<R> {
     private final AtomicLong changes = new AtomicLong();
 
     HostedReplicas(
-            HostStorage storage, ReplicaOpener<R> opener, GroupTasks tasks, RequestGate gate) {
+            HostStorage storage,
+            ReplicaOpener<R> opener,
+            GroupTasks tasks,
+            RequestGate gate,
+            ReplicaReadmissions readmissions) {
         this.storage = storage;
         this.catalog = storage.catalog();
         this.opener = opener;
         this.tasks = tasks;
         this.gate = gate;
+        this.readmissions = readmissions;
     }
 
     /** Runs {@code onQueued} once every later step would wait for its group to be open. */
@@ -121,7 +127,7 @@ final class HostedReplicas<R> {
     Response execute(HostRequest.Step step, CatalogEntry entry) throws IOException {
         long group = entry.group();
         switch (step) {
-            case DESCRIBE, AWAIT_READY, MOVE -> {}
+            case DESCRIBE, AWAIT_READY, READMIT, MOVE -> {}
             case CHECK -> check(entry);
             case RESERVE -> {
                 check(entry);
@@ -204,6 +210,7 @@ final class HostedReplicas<R> {
         try {
             RaftNode<R> node =
                     opener.start(catalog.get(group), acquire(group), new Reviewer(group));
+            readmissions.onOpened(group, node);
             nodes.put(group, node);
             changes.incrementAndGet();
             failures.remove(group);

@@ -73,6 +73,7 @@ public final class RaftNode<R> implements AutoCloseable {
     private final MemberSettings settings;
     private final Host<?> host;
     private final BootGuard bootGuard;
+    private volatile @Nullable String refusalReason;
     private final CallbackExecutor callbacks;
     private final MemberEvents events;
     private final RequestGate gate;
@@ -174,9 +175,26 @@ public final class RaftNode<R> implements AutoCloseable {
         events.markStopped(reason);
     }
 
+    boolean hasStopped() {
+        return events.stopReason() != null;
+    }
+
+    boolean isRefused() {
+        return bootGuard.isRefused();
+    }
+
+    /** Sets the {@link #stopReason} of a refused directory; null restores the usual one. */
+    void explainRefusal(@Nullable String reason) {
+        refusalReason = reason;
+    }
+
     @Nullable String stopReason() {
         String reason = events.stopReason();
         if (reason == null && bootGuard.isRefused()) {
+            String explained = refusalReason;
+            if (explained != null) {
+                return explained;
+            }
             String founding = bootGuard.founding().describe();
             return host.rewordAdvice(
                     founding != null

@@ -68,7 +68,7 @@ class SharedLogCrashTest {
             restarted.capacityBytes = capacity;
             crashAtEveryOperation(restarted);
             restarted.open();
-            assertThat(restarted.logDisk.size("redo")).isEqualTo(2L * capacity + 8192);
+            assertThat(restarted.logDisk.size("redo")).isEqualTo(2L * capacity);
         }
     }
 
@@ -114,22 +114,12 @@ class SharedLogCrashTest {
         SharedLogHost damaged = host.afterPowerFailure();
         damaged.logDisk.truncateOnDisk("redo", host.capacityBytes);
         assertIntact(damaged.open());
-        assertThat(damaged.logDisk.size("redo")).isEqualTo(2L * host.capacityBytes + 8192);
+        assertThat(damaged.logDisk.size("redo")).isEqualTo(2L * host.capacityBytes);
     }
 
     @Test
-    void refusesDamageInBothCopies() throws IOException {
+    void refusesALogWithoutItsFiles() throws IOException {
         writeWithoutCheckpoint();
-        assertRefused(
-                "redo at offsets 0 and 40960: both copies",
-                disk -> {
-                    disk.bytes("redo")[100] ^= 1;
-                    disk.bytes("redo")[host.capacityBytes + 100] ^= 1;
-                });
-        assertRefused("neither copy can be read", disk -> disk.makeUnreadable("redo", 0, 1 << 20));
-        assertRefused("neither copy can be read", disk -> disk.truncateOnDisk("redo", 4096));
-        assertRefused("checkpoint: both copies", disk -> disk.truncateOnDisk("checkpoint", 0));
-        assertRefused("no intact block", disk -> Arrays.fill(disk.bytes("redo"), (byte) 0));
         assertRefused("redo is missing", disk -> disk.remove("redo"));
         assertRefused("checkpoint is missing", disk -> disk.remove("checkpoint"));
     }

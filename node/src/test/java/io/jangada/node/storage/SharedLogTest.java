@@ -179,7 +179,7 @@ class SharedLogTest {
     void writesWaitWhileTheLogIsFull(int value) throws IOException {
         Disk disk = attach(0);
         for (int i = 0; i < 20; i++) {
-            submit(disk, 0, filled(16_000, value));
+            submit(disk, 0, filled(15_000, value));
         }
         for (int i = 0; i < 20; i++) {
             host.turn("append");
@@ -203,7 +203,7 @@ class SharedLogTest {
 
         assertThat(results)
                 .containsExactly(
-                        "a write of 17034 bytes exceeds the shared log's limit of 16304", "ok");
+                        "a write of 17034 bytes exceeds the shared log's limit of 15744", "ok");
         assertThatThrownBy(throwing::requireLock).hasMessageContaining("broken");
     }
 

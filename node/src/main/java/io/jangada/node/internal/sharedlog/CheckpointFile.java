@@ -51,13 +51,19 @@ final class CheckpointFile {
     }
 
     static CheckpointFile read(Disk disk) throws IOException {
+        CheckpointFile file = tryRead(disk);
+        if (file == null) {
+            throw RedoRing.refusal(FILE + ": both copies are corrupt");
+        }
+        return file;
+    }
+
+    /** Returns null if both copies are corrupt. */
+    static @Nullable CheckpointFile tryRead(Disk disk) throws IOException {
         try {
             DualCopyFile copies = DualCopyFile.read(disk, FILE, MetadataBlock.Kind.SHARED_LOG);
             MetadataBlock best = copies.best();
-            if (best == null) {
-                throw RedoRing.refusal(FILE + ": both copies are corrupt");
-            }
-            return new CheckpointFile(disk, best, copies.hasCorruptCopy());
+            return best == null ? null : new CheckpointFile(disk, best, copies.hasCorruptCopy());
         } catch (MetadataBlock.NewerFormatException newer) {
             throw new IOException("the shared log's " + newer.getMessage(), newer);
         }

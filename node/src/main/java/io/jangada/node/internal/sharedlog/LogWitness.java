@@ -57,4 +57,12 @@ record LogWitness(Disk disk) {
     private static MetadataBlock encode(StorageId id, long start) {
         return new MetadataBlock(KIND, KIND.newestVersion, 0, id, start, ByteBuffer.allocate(0));
     }
+
+    /** Lets a new log take the place of a lost one. */
+    void delete() throws IOException {
+        if (disk.list().contains(FILE)) {
+            disk.delete(FILE);
+        }
+        disk.forceDirectory();
+    }
 }

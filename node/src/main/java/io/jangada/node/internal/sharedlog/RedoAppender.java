@@ -35,6 +35,7 @@ final class RedoAppender implements Part {
     private final Runnable wake;
     private final Queue<Request> queue = new ConcurrentLinkedQueue<>();
     private ByteBuffer buffer = ByteBuffer.allocate(0);
+    private BatchHeader header = BatchHeader.NONE;
     private boolean writing;
 
     RedoAppender(
@@ -81,7 +82,7 @@ final class RedoAppender implements Part {
         RedoCheckpointer.Position end = checkpointer.end();
         long room = (start.block() + ring.blocks() - end.block()) * RedoRing.PAYLOAD_BYTES;
         List<Request> batch = new ArrayList<>();
-        int bytes = 0;
+        int bytes = header.size();
         long fileBytes = end.fileBytes();
         for (Request next = queue.peek(); next != null; next = queue.peek()) {
             int size = next.record().size();
@@ -115,10 +116,9 @@ final class RedoAppender implements Part {
         }
         List<RedoRecord> records = batch.stream().map(Request::record).toList();
         RedoCheckpointer.Position next = new RedoCheckpointer.Position(first + blocks, fileBytes);
+        Disk.Operation.Write write = ring.encode(first, header, records, bytes, buffer);
         writing = true;
-        disk.submit(
-                ring.encode(first, records, bytes, buffer),
-                failure -> onWritten(batch, first, next, failure));
+        disk.submit(write, failure -> onWritten(batch, first, next, failure));
     }
 
     private void onWritten(
@@ -130,7 +130,8 @@ final class RedoAppender implements Part {
             health.fail(failure);
             batch.forEach(request -> complete(request, health.failure()));
         } else {
-            long lsn = RedoRing.lsn(first);
+            long lsn = RedoRing.lsn(first) + header.size();
+            header = BatchHeader.after(first, batch.stream().map(Request::record).toList());
             for (Request request : batch) {
                 ReplicaWrites replica = request.replica();
                 boolean acknowledged = replica.acknowledge(request.record(), request.file(), lsn);

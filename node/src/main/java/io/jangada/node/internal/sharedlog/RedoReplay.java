@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Empties the log into the replicas' files at a start. A crash may interrupt it anywhere. */
 final class RedoReplay {
@@ -20,21 +21,58 @@ final class RedoReplay {
             Set<Long> replicaKeys,
             SharedLog.Directories directories)
             throws IOException {
-        RedoScan scan = new RedoScan(disk, checkpoint);
-        List<String> warnings = new ArrayList<>();
-        if (scan.damagedBlocks > 0) {
-            warnings.add(
-                    "the shared log has a corrupt copy of %d of its blocks; no write is lost"
-                            .formatted(scan.damagedBlocks));
+        RedoScan scan = new RedoScan(disk, checkpoint, replicaKeys);
+        List<String> warnings = new ArrayList<>(scan.warnings);
+        warnings.addAll(replayOrSpill(disk, scan.records, replicaKeys, directories));
+        // Skipping a whole pass keeps the blocks of a torn batch from completing a later one.
+        checkpoint.advance(checkpoint.start() + checkpoint.ringBlocks());
+        // A later start could take corrupt blocks for a lost last batch. The caller replaces a
+        // short file.
+        if (!scan.corruptBlocks.isEmpty()
+                && disk.size(RedoRing.FILE) >= new RedoRing(checkpoint.ringBlocks()).sizeBytes()) {
+            RedoRing.erase(disk, RedoRing.FILE, scan.corruptBlocks);
         }
+        return warnings;
+    }
+
+    /** Gives up a log without a checkpoint, since any of its records may be obsolete. */
+    static List<String> loseAll(Disk disk, Set<Long> replicaKeys, SharedLog.Directories directories)
+            throws IOException {
+        Map<Long, List<RedoRecord>> markers = new TreeMap<>();
+        replicaKeys.forEach(key -> markers.put(key, List.of(LostWrites.marker(key))));
+        List<String> warnings = new ArrayList<>();
+        warnings.add(
+                "the shared log's checkpoint is corrupt in both copies; "
+                        + LostWrites.describe(replicaKeys.size()));
+        warnings.addAll(replayOrSpill(disk, markers, replicaKeys, directories));
+        return warnings;
+    }
+
+    /** Makes the records of one replica durable in its files. */
+    static void replay(Disk files, List<RedoRecord> records) throws IOException {
+        boolean lost = records.getLast().file().equals(LostWrites.FILE);
+        RedoWriter.write(
+                files, lost ? records.subList(0, records.size() - 1) : records, /* fsync= */ true);
+        if (lost) {
+            LostWrites.mark(files);
+        }
+    }
+
+    private static List<String> replayOrSpill(
+            Disk disk,
+            Map<Long, List<RedoRecord>> records,
+            Set<Long> replicaKeys,
+            SharedLog.Directories directories)
+            throws IOException {
+        List<String> warnings = new ArrayList<>();
         SpillFiles spills = new SpillFiles(disk);
         spills.retain(replicaKeys);
-        for (Map.Entry<Long, List<RedoRecord>> entry : scan.records.entrySet()) {
+        for (Map.Entry<Long, List<RedoRecord>> entry : records.entrySet()) {
             long key = entry.getKey();
             // A spill file has all acknowledged writes that the replica's own files lack.
-            if (replicaKeys.contains(key) && !spills.has(key)) {
+            if (!spills.has(key)) {
                 try (Disk files = directories.open(key)) {
-                    RedoWriter.write(files, entry.getValue(), /* fsync= */ true);
+                    replay(files, entry.getValue());
                 } catch (IOException failure) {
                     spills.write(key, entry.getValue());
                     warnings.add(
@@ -43,8 +81,6 @@ final class RedoReplay {
                 }
             }
         }
-        // Skipping a whole pass keeps the blocks of a torn batch from completing a later one.
-        checkpoint.advance(checkpoint.start() + checkpoint.ringBlocks());
         return warnings;
     }
 }

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -21,24 +22,29 @@ record RedoRing(int blocks) {
     static final String FILE = "redo";
     static final int CAPACITY_BYTES_MAX = 512 << 20;
     static final int BLOCK_BYTES = FileLayout.BLOCK;
+    static final int SECTOR_BYTES = FileLayout.SECTOR;
+    static final int SECTORS_PER_BLOCK = BLOCK_BYTES / SECTOR_BYTES;
     private static final int HEADER_BYTES = 16;
-    private static final int CHECKSUM_OFFSET = BLOCK_BYTES - 4;
-    static final int PAYLOAD_BYTES = CHECKSUM_OFFSET - HEADER_BYTES;
+    private static final int CHECKSUM_OFFSET = SECTOR_BYTES - 4;
+    static final int SECTOR_PAYLOAD_BYTES = CHECKSUM_OFFSET - HEADER_BYTES;
+    static final int PAYLOAD_BYTES = SECTORS_PER_BLOCK * SECTOR_PAYLOAD_BYTES;
 
-    /** An intact block, whose batch starts at block {@code first}. */
-    record Block(long number, long first, int batchBytes, ByteBuffer payload) {
-        /** Returns null if the block is corrupt or was never written. */
-        static @Nullable Block decode(ByteBuffer bytes) {
-            long number = bytes.getLong(0);
-            if (number == 0
-                    || bytes.getInt(CHECKSUM_OFFSET) != FileLayout.crc(bytes, 0, CHECKSUM_OFFSET)) {
+    /**
+     * An intact sector. Each has its own checksum, so a torn write leaves only intact sectors.
+     *
+     * @param first the first block of its batch; 0 if the sector is unused
+     */
+    record Sector(long first, int position, int batchBytes, ByteBuffer payload) {
+        /** Returns null if the sector is corrupt. */
+        static @Nullable Sector decode(ByteBuffer bytes) {
+            if (bytes.getInt(CHECKSUM_OFFSET) != FileLayout.crc(bytes, 0, CHECKSUM_OFFSET)) {
                 return null;
             }
-            return new Block(
-                    number,
-                    number - bytes.getInt(8),
+            return new Sector(
+                    bytes.getLong(0),
+                    bytes.getInt(8),
                     bytes.getInt(12),
-                    bytes.slice(HEADER_BYTES, PAYLOAD_BYTES));
+                    bytes.slice(HEADER_BYTES, SECTOR_PAYLOAD_BYTES));
         }
     }
 
@@ -56,14 +62,28 @@ record RedoRing(int blocks) {
     void create(Disk disk) throws IOException {
         String temporary = FILE + ".tmp";
         disk.create(temporary, sizeBytes());
-        ByteBuffer trailer = ByteBuffer.allocate(BLOCK_BYTES).putLong(0, 1);
-        trailer.putInt(CHECKSUM_OFFSET, FileLayout.crc(trailer, 0, CHECKSUM_OFFSET));
-        for (int at = 2 * capacityBytes(); at < sizeBytes(); at += BLOCK_BYTES) {
-            disk.write(temporary, at, trailer.clear());
-        }
-        disk.force(temporary);
+        BitSet all = new BitSet();
+        all.set(0, 2 * blocks);
+        erase(disk, temporary, all);
         disk.rename(temporary, FILE);
         disk.forceDirectory();
+    }
+
+    /** Durably fills these blocks of the file with unused sectors. Zeros would be damage. */
+    static void erase(Disk disk, String file, BitSet fileBlocks) throws IOException {
+        ByteBuffer unused = ByteBuffer.allocate(RedoWriter.WRITE_BYTES_MAX);
+        int checksum = FileLayout.crc(unused, 0, CHECKSUM_OFFSET);
+        for (int at = 0; at < unused.limit(); at += SECTOR_BYTES) {
+            unused.putInt(at + CHECKSUM_OFFSET, checksum);
+        }
+        int block = fileBlocks.nextSetBit(0);
+        while (block >= 0) {
+            int count =
+                    Math.min(fileBlocks.nextClearBit(block) - block, unused.limit() / BLOCK_BYTES);
+            disk.write(file, (long) block * BLOCK_BYTES, unused.slice(0, count * BLOCK_BYTES));
+            block = fileBlocks.nextSetBit(block + count);
+        }
+        disk.force(file);
     }
 
     static IOException refusal(String what) {
@@ -82,16 +102,18 @@ record RedoRing(int blocks) {
         return Math.ceilDiv(batchBytes, PAYLOAD_BYTES);
     }
 
-    /** Two empty blocks follow the copies, and tell an unused file from one that was wiped. */
     int sizeBytes() {
-        return 2 * (capacityBytes() + BLOCK_BYTES);
+        return 2 * capacityBytes();
     }
 
     int capacityBytes() {
         return blocks * BLOCK_BYTES;
     }
 
-    /** A checkpoint is due when half of the ring is used, so such a record never waits for ever. */
+    /**
+     * A checkpoint is due when half of the ring is used, so such a record and its {@link
+     * BatchHeader} never wait for ever.
+     */
     int recordBytesMax() {
         return blocks / 2 * PAYLOAD_BYTES;
     }
@@ -109,16 +131,20 @@ record RedoRing(int blocks) {
      * Encodes a batch from block {@code first} on in {@code buffer}, for a write of both copies.
      */
     Disk.Operation.Write encode(
-            long first, List<RedoRecord> records, int batchBytes, ByteBuffer buffer) {
+            long first,
+            BatchHeader header,
+            List<RedoRecord> records,
+            int batchBytes,
+            ByteBuffer buffer) {
         int count = blocksFor(batchBytes);
-        int copied = 0;
+        int copied = copy(header.encoded(), buffer, 0);
         for (RedoRecord record : records) {
             copied = copy(record.encoded(), buffer, copied);
         }
         copy(ByteBuffer.allocate(count * PAYLOAD_BYTES - copied), buffer, copied);
-        for (int i = 0; i < count; i++) {
-            int at = i * BLOCK_BYTES;
-            buffer.putLong(at, first + i).putInt(at + 8, i).putInt(at + 12, batchBytes);
+        for (int i = 0; i < count * SECTORS_PER_BLOCK; i++) {
+            int at = i * SECTOR_BYTES;
+            buffer.putLong(at, first).putInt(at + 8, i).putInt(at + 12, batchBytes);
             buffer.putInt(at + CHECKSUM_OFFSET, FileLayout.crc(buffer, at, CHECKSUM_OFFSET));
         }
         int bytes = count * BLOCK_BYTES;
@@ -140,10 +166,10 @@ record RedoRing(int blocks) {
         int end = offset + source.limit();
         int at = offset;
         while (at < end) {
-            int inBlock = at % PAYLOAD_BYTES;
-            int count = Math.min(end - at, PAYLOAD_BYTES - inBlock);
+            int inSector = at % SECTOR_PAYLOAD_BYTES;
+            int count = Math.min(end - at, SECTOR_PAYLOAD_BYTES - inSector);
             buffer.put(
-                    at / PAYLOAD_BYTES * BLOCK_BYTES + HEADER_BYTES + inBlock,
+                    at / SECTOR_PAYLOAD_BYTES * SECTOR_BYTES + HEADER_BYTES + inSector,
                     source,
                     at - offset,
                     count);

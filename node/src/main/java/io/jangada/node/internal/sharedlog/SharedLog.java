@@ -64,21 +64,10 @@ public final class SharedLog implements AutoCloseable {
         appender = new RedoAppender(disk, health, ring, checkpointer, appendSignal);
     }
 
-    /** Opens a log without the check for a foreign or outdated directory. */
-    public static SharedLog open(
-            Disk disk,
-            String owner,
-            int capacityBytes,
-            Set<Long> replicaKeys,
-            Directories directories,
-            LongSupplier nanoTime)
-            throws IOException {
-        return open(disk, null, owner, capacityBytes, replicaKeys, directories, nanoTime);
-    }
-
     /**
      * Locks the log's directory, and replays the log into the files of the replicas. A replica
-     * whose files fail does not fail this method, but its {@link #attach}.
+     * whose files fail does not fail this method, but its {@link #attach}. One that damage may have
+     * cost a write gets {@link LostWrites}.
      *
      * @param disk a directory for the log alone. The log closes it, also if this method throws
      * @param witnessDisk another directory of the host, for the file that identifies its log. The
@@ -88,12 +77,11 @@ public final class SharedLog implements AutoCloseable {
      *     of it. The log takes twice as much on disk, and about as much on the heap
      * @param replicaKeys the replicas that exist; the writes of all others are dropped. A missing
      *     log is created only if there is none
-     * @throws IOException if the log is in use, missing, foreign, outdated, or has lost both copies
-     *     of a block before its last batch
+     * @throws IOException if the log is in use, missing, foreign or outdated
      */
     public static SharedLog open(
             Disk disk,
-            @Nullable Disk witnessDisk,
+            Disk witnessDisk,
             String owner,
             int capacityBytes,
             Set<Long> replicaKeys,
@@ -114,19 +102,22 @@ public final class SharedLog implements AutoCloseable {
                 disk.force(file);
             }
             disk.forceDirectory();
-            CheckpointFile checkpoint = CheckpointFile.read(disk);
-            if (replicaKeys.isEmpty()) {
+            LogWitness witness = new LogWitness(witnessDisk);
+            List<String> warnings = new ArrayList<>();
+            CheckpointFile checkpoint = CheckpointFile.tryRead(disk);
+            boolean isNew = checkpoint == null || replicaKeys.isEmpty();
+            if (checkpoint == null) {
+                warnings.addAll(RedoReplay.loseAll(disk, replicaKeys, directories));
+                witness.delete();
+                ring.create(disk);
+                CheckpointFile.create(disk, ring.blocks());
+                checkpoint = CheckpointFile.read(disk);
+            }
+            if (isNew) {
                 checkpoint.renewId(owner);
             }
-            List<String> warnings =
-                    witnessDisk == null
-                            ? RedoReplay.run(disk, checkpoint, replicaKeys, directories)
-                            : verifyAndReplay(
-                                    disk,
-                                    checkpoint,
-                                    new LogWitness(witnessDisk),
-                                    replicaKeys,
-                                    directories);
+            warnings.addAll(
+                    verifyAndReplay(disk, checkpoint, witness, isNew, replicaKeys, directories));
             if (checkpoint.ringBlocks() != ring.blocks()
                     || disk.size(RedoRing.FILE) != ring.sizeBytes()) {
                 // The smaller ring fits whichever file a crash leaves.
@@ -146,17 +137,18 @@ public final class SharedLog implements AutoCloseable {
             Disk disk,
             CheckpointFile checkpoint,
             LogWitness witness,
+            boolean isNew,
             Set<Long> replicaKeys,
             Directories directories)
             throws IOException {
-        boolean verified = !replicaKeys.isEmpty() && witness.verify(checkpoint);
+        boolean verified = !isNew && witness.verify(checkpoint);
         List<String> warnings =
                 new ArrayList<>(RedoReplay.run(disk, checkpoint, replicaKeys, directories));
         if (verified) {
             witness.write(checkpoint.id(), checkpoint.start());
         } else {
             witness.create(checkpoint.id(), checkpoint.start());
-            if (!replicaKeys.isEmpty()) {
+            if (!isNew) {
                 warnings.add(
                         "log-witness was missing or corrupt; the shared log is taken to be this"
                                 + " host's latest");
@@ -177,7 +169,8 @@ public final class SharedLog implements AutoCloseable {
      */
     public static boolean hasUnreplayedWrites(Disk disk, long replicaKey) throws IOException {
         return new SpillFiles(disk).has(replicaKey)
-                || new RedoScan(disk, CheckpointFile.read(disk)).records.containsKey(replicaKey);
+                || new RedoScan(disk, CheckpointFile.read(disk), Set.of(replicaKey))
+                        .records.containsKey(replicaKey);
     }
 
     /** What {@link #open} found damaged or could not replay, one line each, for the operator. */

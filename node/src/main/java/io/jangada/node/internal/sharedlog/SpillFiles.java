@@ -48,7 +48,7 @@ record SpillFiles(Disk disk) {
     /** Makes the kept writes durable in {@code files}. */
     void replay(long replicaKey, Disk files) throws IOException {
         try {
-            RedoWriter.write(files, read(name(replicaKey)), /* fsync= */ true);
+            RedoReplay.replay(files, read(name(replicaKey)));
         } catch (IOException failure) {
             throw new IOException(
                     "the replica's files lack the writes in the shared log's %s: %s; remove the cause or replace the replica"

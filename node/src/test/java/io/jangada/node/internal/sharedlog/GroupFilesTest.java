@@ -74,14 +74,16 @@ class GroupFilesTest {
         SharedLog.Directories directories = key -> files.open(root.resolve("replica-" + key));
         Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
         PartThreads threads = new PartThreads("test", (_, cause) -> failures.add(cause));
-        try (SharedLog log =
-                SharedLog.open(
-                        FileDisk.open(root.resolve("log")),
-                        "test",
-                        32 << 10,
-                        Set.of(),
-                        directories,
-                        System::nanoTime)) {
+        try (Disk catalog = files.open(root.resolve("catalog"));
+                SharedLog log =
+                        SharedLog.open(
+                                FileDisk.open(root.resolve("log")),
+                                catalog,
+                                "test",
+                                32 << 10,
+                                Set.of(),
+                                directories,
+                                System::nanoTime)) {
             log.start(threads::start);
             try (ExecutorService writers = Executors.newFixedThreadPool(4)) {
                 List<Future<List<Long>>> results =

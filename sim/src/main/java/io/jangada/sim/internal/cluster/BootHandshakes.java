@@ -5,9 +5,12 @@ import io.jangada.node.Member;
 import io.jangada.node.boot.BootClaim;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.FoundingGuard;
+import io.jangada.node.boot.ReadmissionPlan;
+import io.jangada.node.boot.Readmissions;
 import io.jangada.node.boot.Ruling;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
+import io.jangada.raft.Members;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.disk.SimDisk;
 
@@ -140,6 +143,22 @@ public final class BootHandshakes implements Extension {
     /** The guard of the host's latest process. */
     public BootGuard guard(SimHost<?> host) {
         return latestBoot(host).guard();
+    }
+
+    /** Proposes the re-admission of {@code host} at {@code peer}; false if that cannot plan one. */
+    public boolean requestReadmission(SimHost<?> host, SimHost<?> peer) {
+        Member<?> member = peer.member();
+        if (member == null
+                || !(guard(peer).planReadmission(host.id)
+                        instanceof ReadmissionPlan.Ready(var readmission))) {
+            return false;
+        }
+        Members current = member.members();
+        Members next = Readmissions.with(current, host.id, readmission);
+        if (!next.equals(current)) {
+            var unused = member.changeMembers(current, next);
+        }
+        return true;
     }
 
     public Identity identity(SimHost<?> host) {

@@ -218,7 +218,10 @@ final class HealingPhase<R> {
      * leader repairs it.
      */
     private boolean canVote(SimHost<R> host) {
-        return !world.oracle().isSuspect(host.id);
+        return !world.oracle().isSuspect(host.id)
+                && world.find(LostWriteReadmissions.class)
+                        .filter(losses -> losses.isPending(host))
+                        .isEmpty();
     }
 
     private boolean isMajorityUp(Predicate<SimHost<R>> condition) {

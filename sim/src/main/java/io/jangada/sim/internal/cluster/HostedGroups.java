@@ -34,6 +34,7 @@ public final class HostedGroups {
         group.shareClocksOf(groups.getFirst());
         group.add(new LeaderPlacement(group, draining));
         group.add(new HostLinks(group));
+        group.add(new LostWriteReadmissions(group));
     }
 
     /** Whether the faults have ended, and the groups have recovered without new requests. */

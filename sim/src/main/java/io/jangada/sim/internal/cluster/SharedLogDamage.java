@@ -32,14 +32,17 @@ final class SharedLogDamage {
                 .forEach(block -> damage(disk, RING, offset(block, weakCopy)));
     }
 
-    /** Spares the last batch, which may be torn, and the one before, which proves the loss. */
+    /** Destroys one or two of the latest batches, and now and then the checkpoint. */
     void damageBothCopies(SimDisk disk) {
+        if (choice.happens(0.1)) {
+            disk.zero("checkpoint", 0, 2 * BLOCK_BYTES);
+        }
         batchesNewestFirst(disk).stream()
-                .skip(2)
-                .findFirst()
-                .ifPresent(block -> {
+                .skip(choice.below(4))
+                .limit(1 + choice.below(2))
+                .forEach(block -> {
                     damage(disk, RING, offset(block, weakCopy));
-                    disk.zero(RING, offset(block, 1 - weakCopy), BLOCK_BYTES);
+                    damage(disk, RING, offset(block, 1 - weakCopy));
                 });
     }
 
@@ -63,7 +66,7 @@ final class SharedLogDamage {
 
     private void damage(SimDisk disk, String file, int offset) {
         switch (choice.below(3)) {
-            // After the block's header, and before the padding of a small batch.
+            // After the first sector's header, and before the padding of a small batch.
             case 0 -> disk.flip(file, offset + 16 + choice.below(160), choice.below(8));
             case 1 -> disk.zero(file, offset, BLOCK_BYTES);
             default -> disk.unreadable(file, offset);

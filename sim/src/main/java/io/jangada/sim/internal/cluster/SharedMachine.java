@@ -4,6 +4,7 @@ import io.jangada.node.Clock;
 import io.jangada.node.Part;
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.budget.TimerLoad;
+import io.jangada.node.internal.sharedlog.LostWrites;
 import io.jangada.node.internal.sharedlog.SharedLog;
 import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.internal.thread.WakeSignal;
@@ -60,10 +61,11 @@ final class SharedMachine {
     private final List<SharedLogThread> threads = new ArrayList<>();
     final DiskFaultModel faults;
     final SimDisk disk;
+    private final SimDisk witnessDisk;
     private @Nullable SharedLog log;
     private boolean crashesInCheckpoint;
     private boolean crashesInFsync;
-    private boolean lostBothCopies;
+
     private HostBudget budget = newBudget();
 
     /** The awake members of groups that are not simulated. */
@@ -83,6 +85,7 @@ final class SharedMachine {
                         world.choice("shared disk", number),
                         new CrashPointInjector(world.coverage(), this::kill));
         this.disk = new SimDisk(faults, this::scheduleCompletion, faults.choice());
+        this.witnessDisk = new SimDisk(faults, this::scheduleCompletion, faults.choice());
         this.damage = new SharedLogDamage(choice);
         replicas.forEach(replica -> replica.shared = this);
     }
@@ -145,7 +148,7 @@ final class SharedMachine {
                                 && choice.happens(REPLAYS_INTERRUPTED));
         faults.clearFaulted();
         try {
-            SharedLog opened = open(disk, keys, key -> replicas.get((int) key).disk);
+            SharedLog opened = open(disk, witnessDisk, keys, key -> replicas.get((int) key).disk);
             log = opened;
             if (opened.warnings().stream().anyMatch(warning -> warning.contains("corrupt"))) {
                 count(HostCase.SHARED_LOG_DAMAGE_REPORTED);
@@ -168,22 +171,18 @@ final class SharedMachine {
         }
     }
 
-    private SharedLog open(Disk from, Set<Long> existing, SharedLog.Directories directories)
+    private SharedLog open(
+            Disk from, Disk witness, Set<Long> existing, SharedLog.Directories directories)
             throws IOException {
-        return SharedLog.open(from, "simulated", CAPACITY_BYTES, existing, directories, world::now);
+        return SharedLog.open(
+                from, witness, "simulated", CAPACITY_BYTES, existing, directories, world::now);
     }
 
     private void onRefused(Exception refusal) {
         if (faults.hasFaulted()) {
             crashAndRestart();
-        } else if (lostBothCopies && refusal instanceof IOException) {
-            count(HostCase.SHARED_LOG_REFUSED);
-            for (SimHost<?> replica : replicas) {
-                replica.corrupted = true;
-                replica.startRefusal = refusal.toString();
-            }
         } else {
-            report("I21", "does not open, although it has a copy of every block: " + refusal);
+            report("I21", "does not open: " + refusal);
         }
     }
 
@@ -251,6 +250,7 @@ final class SharedMachine {
         budget = newBudget();
         othersAwake = 0;
         disk.killed();
+        witnessDisk.killed();
         for (SimHost<?> replica : replicas) {
             replica.endMember();
             replica.disk.killed();
@@ -262,8 +262,14 @@ final class SharedMachine {
         if (disk.pending() > 0) {
             count(HostCase.POWER_CUT_IN_SHARED_WRITE);
         }
-        disk.powerCut(choice, /* garbage= */ true);
+        disk.powerCut(choice, /* garbage= */ mayLoseWrites());
+        witnessDisk.powerCut(choice, /* garbage= */ true);
         replicas.forEach(SimHost::loseUnsyncedWrites);
+    }
+
+    /** Only a minority may, because the others have to re-admit its replicas. */
+    private boolean mayLoseWrites() {
+        return world.hosts().size() > 1 && replicas.getFirst().mayFindGarbage();
     }
 
     private void crashAndRestart() {
@@ -308,8 +314,7 @@ final class SharedMachine {
             case DAMAGE -> {
                 crashAndRestart();
                 damage.damageOneCopy(disk);
-                if (world.hosts().size() > 1 && replica.mayFindGarbage() && choice.happens(0.3)) {
-                    lostBothCopies = true;
+                if (mayLoseWrites()) {
                     damage.damageBothCopies(disk);
                 }
             }
@@ -346,19 +351,25 @@ final class SharedMachine {
 
     /**
      * Recovers a replica from copies of the disks that hold only what is durable. It first tries a
-     * log with a destroyed batch, which must be refused or lose nothing.
+     * log with a destroyed batch, which must mark the replica or cost it nothing.
      */
     Opening openAfterWorstPowerCut(SimHost<?> replica) {
         SimDisk damaged = disk.worst();
         damage.damageBothCopies(damaged);
-        Opening opening = openOnCopy(replica, damaged);
-        return opening instanceof Opening.Refused ? openOnCopy(replica, disk.worst()) : opening;
+        SimDisk files = replica.disk.worst();
+        Opening opening = openOnCopy(replica, damaged, files);
+        return opening instanceof Opening.Recovered && files.files().contains(LostWrites.FILE)
+                ? openOnCopy(replica, disk.worst(), replica.disk.worst())
+                : opening;
     }
 
-    private Opening openOnCopy(SimHost<?> replica, SimDisk logCopy) {
-        SimDisk files = replica.disk.worst();
+    private Opening openOnCopy(SimHost<?> replica, SimDisk logCopy, SimDisk files) {
         try (SharedLog replayed =
-                open(logCopy, new TreeSet<>(List.of(keyOf(replica))), key -> files)) {
+                open(
+                        logCopy,
+                        witnessDisk.worst(),
+                        new TreeSet<>(List.of(keyOf(replica))),
+                        key -> files)) {
             return replica.open(replayed.attach(keyOf(replica), files));
         } catch (IOException refusal) {
             return new Opening.Refused(refusal.toString());

@@ -5,12 +5,10 @@ import io.jangada.node.Member;
 import io.jangada.node.boot.BootClaim;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.ReadmissionPlan;
-import io.jangada.node.boot.Readmissions;
 import io.jangada.node.boot.Ruling;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Recovery;
-import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.disk.SimDisk;
@@ -236,16 +234,8 @@ public final class DiskRollbacks implements Extension {
         SimHost<?> host = refused.host();
         List<? extends SimHost<?>> peers = world.peers(host);
         SimHost<?> peer = peers.get(choice.below(peers.size()));
-        Member<?> member = peer.member();
         if (awaitsReadmission(host.number)) {
-            if (member != null
-                    && handshakes.guard(peer).planReadmission(host.id)
-                            instanceof ReadmissionPlan.Ready(var readmission)) {
-                Members current = member.members();
-                Members next = Readmissions.with(current, host.id, readmission);
-                if (!next.equals(current)) {
-                    var unused = member.changeMembers(current, next);
-                }
+            if (handshakes.requestReadmission(host, peer)) {
                 crashLeaderSoon();
             }
         } else if (world.oracle()

@@ -254,7 +254,7 @@ public record BootState(
     }
 
     /** Decodes a body whose checksum is valid. */
-    static BootState decode(ByteBuffer in) {
+    public static BootState decode(ByteBuffer in) {
         long clusterId = in.getLong();
         long readmission = in.getLong();
         LogPosition catchUp = new LogPosition(in.getLong(), in.getLong());
