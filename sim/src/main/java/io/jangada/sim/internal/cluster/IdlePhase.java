@@ -38,10 +38,12 @@ final class IdlePhase {
     }
 
     void run() {
-        if (!groups.stream().allMatch(IdlePhase::awaitConvergence)) {
-            return;
+        for (SimWorld<?> group : groups) {
+            if (!awaitConvergence(group)) {
+                return;
+            }
+            deleteRemovedReplicas(group);
         }
-        groups.forEach(this::deleteRemovedReplicas);
         if (awaitSilence()
                 && failHost()
                 && groups.stream().allMatch(IdlePhase::awaitConvergence)
@@ -168,10 +170,7 @@ final class IdlePhase {
         }
         SimHost<?> host = led.leadingHosts().getFirst();
         List<SimWorld<?>> moving =
-                groups.stream()
-                        .filter(group ->
-                                !group.leadingHosts().isEmpty() && canSpare(group, host.id))
-                        .toList();
+                groups.stream().filter(group -> canSpare(group, host.id)).toList();
         first.trace("! the idle host of", host.id, "drains");
         draining.add(host.id);
         // A transfer to the host may have passed its barrier already.
@@ -199,14 +198,17 @@ final class IdlePhase {
         }
     }
 
+    /** A transfer to the preferred member may leave the group without a leader to ask. */
     private static boolean canSpare(SimWorld<?> group, ServerId victim) {
-        return group.leadingHosts().stream()
-                .map(leader -> group.oracle().members(leader.id).voters())
-                .allMatch(voters ->
-                        voters.stream()
-                                        .filter(id -> !id.equals(victim) && group.host(id).isUp())
-                                        .count()
-                                > voters.size() / 2);
+        return !group.leadingHosts().isEmpty()
+                && group.leadingHosts().stream()
+                        .map(leader -> group.oracle().members(leader.id).voters())
+                        .allMatch(voters ->
+                                voters.stream()
+                                                .filter(id ->
+                                                        !id.equals(victim) && group.host(id).isUp())
+                                                .count()
+                                        > voters.size() / 2);
     }
 
     private static boolean await(
