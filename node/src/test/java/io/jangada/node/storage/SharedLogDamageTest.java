@@ -2,6 +2,7 @@ package io.jangada.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.DurableStateMachine;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.sim.wal.WalHarness;
@@ -86,6 +87,19 @@ class SharedLogDamageTest {
         Arrays.fill(damaged.logDisk.bytes(file), (byte) 0);
         assertThat(refused(damaged.open())).hasSize(3);
         assertThat(damaged.afterPowerFailure().open().log().warnings()).isEmpty();
+    }
+
+    @Test
+    void keepsItsDurableMachineAlthoughItsFirstTermIsLost() throws IOException {
+        Disk disk = damage("zeroed", 0).open().attach(0);
+        assertThat(
+                        Recovery.open(
+                                disk,
+                                WalHarness.IDENTITY,
+                                true,
+                                WalHarness.LIMITS,
+                                () -> new DurableStateMachine.Position(2, 1)))
+                .isInstanceOf(Opening.Recovered.class);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.node.internal.wal.VoteFile;
 import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
+import io.jangada.raft.HardState;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,8 +61,11 @@ public final class LostWrites {
                     content.withLog(content.lastSegment(), 0, content.base()),
                     1 - identityBlock.copy());
             MetadataBlock vote = readBest(files, VoteFile.FILE, MetadataBlock.Kind.VOTE);
+            HardState state = VoteFile.Content.decode(vote.body()).hardState();
+            // In term 0, it would take the data of a durable state machine for another member's.
             VoteFile.Content kept =
-                    new VoteFile.Content(VoteFile.Content.decode(vote.body()).hardState(), 0);
+                    new VoteFile.Content(
+                            state.currentTerm() == 0 ? new HardState(1, null) : state, 0);
             DualCopyFile.rewrite(
                     files,
                     VoteFile.FILE,
