@@ -103,6 +103,13 @@ class SharedLogDamageTest {
     }
 
     @Test
+    void recoversAlthoughACheckpointHasTornItsVote() throws IOException {
+        SharedLogHost damaged = damage("zeroed", 1);
+        Arrays.fill(damaged.files(0).bytes("vote"), (byte) 7);
+        assertThat(refused(damaged.open())).containsExactly(0L);
+    }
+
+    @Test
     void copiesCompleteEachOtherBySector() throws IOException {
         SharedLogHost damaged = host.afterPowerFailure();
         damaged.logDisk.bytes("redo")[100] ^= 1;

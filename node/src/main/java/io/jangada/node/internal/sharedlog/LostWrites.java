@@ -10,6 +10,8 @@ import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.raft.HardState;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -21,9 +23,6 @@ import java.util.List;
 public final class LostWrites {
     /** An empty file in such a directory, which tells the host to ask for the re-admission. */
     public static final String FILE = "writes-lost";
-
-    /** More votes than a ring holds. */
-    private static final long VOTES_LOST_MAX = RedoRing.CAPACITY_BYTES_MAX / RedoRing.BLOCK_BYTES;
 
     private LostWrites() {}
 
@@ -46,6 +45,9 @@ public final class LostWrites {
         try {
             MetadataBlock identityBlock =
                     readBest(files, IdentityFile.FILE, MetadataBlock.Kind.IDENTITY);
+            if (identityBlock == null) {
+                throw new IOException(IdentityFile.FILE + ": both copies are corrupt");
+            }
             IdentityFile identity = IdentityFile.of(files, identityBlock);
             IdentityFile.Content content = identity.content();
             BootFile boots = BootFile.open(files, content.identity());
@@ -60,17 +62,7 @@ public final class LostWrites {
             identity.write(
                     content.withLog(content.lastSegment(), 0, content.base()),
                     1 - identityBlock.copy());
-            MetadataBlock vote = readBest(files, VoteFile.FILE, MetadataBlock.Kind.VOTE);
-            HardState state = VoteFile.Content.decode(vote.body()).hardState();
-            // In term 0, it would take the data of a durable state machine for another member's.
-            VoteFile.Content kept =
-                    new VoteFile.Content(
-                            state.currentTerm() == 0 ? new HardState(1, null) : state, 0);
-            DualCopyFile.rewrite(
-                    files,
-                    VoteFile.FILE,
-                    1 - vote.copy(),
-                    kept.toBlock(vote.storageId(), vote.sequence() + VOTES_LOST_MAX));
+            rewriteVote(files, identityBlock);
         } catch (RecoveryException | MetadataBlock.NewerFormatException unusable) {
             throw new IOException(unusable.getMessage(), unusable);
         }
@@ -79,13 +71,28 @@ public final class LostWrites {
         files.forceDirectory();
     }
 
-    private static MetadataBlock readBest(Disk files, String file, MetadataBlock.Kind kind)
+    /** A checkpoint may have torn both copies, since it relied on the lost records. */
+    private static void rewriteVote(Disk files, MetadataBlock identity)
+            throws IOException, MetadataBlock.NewerFormatException {
+        MetadataBlock vote = readBest(files, VoteFile.FILE, MetadataBlock.Kind.VOTE);
+        HardState state =
+                vote == null ? HardState.INITIAL : VoteFile.Content.decode(vote.body()).hardState();
+        // In term 0, recovery would take the data of a durable state machine for another member's.
+        VoteFile.Content kept =
+                new VoteFile.Content(state.currentTerm() == 0 ? new HardState(1, null) : state, 0);
+        // This exceeds that of every lost vote, because each loss raises the identity's.
+        long sequence = identity.sequence() << Integer.SIZE;
+        DualCopyFile.rewrite(
+                files,
+                VoteFile.FILE,
+                vote == null ? 0 : 1 - vote.copy(),
+                kept.toBlock(identity.storageId(), sequence));
+    }
+
+    private static @Nullable MetadataBlock readBest(
+            Disk files, String file, MetadataBlock.Kind kind)
             throws IOException, MetadataBlock.NewerFormatException {
         files.force(file);
-        MetadataBlock best = DualCopyFile.read(files, file, kind).best();
-        if (best == null) {
-            throw new IOException(file + ": both copies are corrupt");
-        }
-        return best;
+        return DualCopyFile.read(files, file, kind).best();
     }
 }

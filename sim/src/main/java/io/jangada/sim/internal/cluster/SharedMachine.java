@@ -2,6 +2,7 @@ package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Clock;
 import io.jangada.node.Part;
+import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.budget.TimerLoad;
 import io.jangada.node.internal.sharedlog.LostWrites;
@@ -351,16 +352,36 @@ final class SharedMachine {
 
     /**
      * Recovers a replica from copies of the disks that hold only what is durable. It first tries a
-     * log with a destroyed batch, which must mark the replica or cost it nothing.
+     * log with a destroyed batch, which must keep the replica out or cost it nothing.
      */
     Opening openAfterWorstPowerCut(SimHost<?> replica) {
         SimDisk damaged = disk.worst();
         damage.damageBothCopies(damaged);
         SimDisk files = replica.disk.worst();
         Opening opening = openOnCopy(replica, damaged, files);
-        return opening instanceof Opening.Recovered && files.files().contains(LostWrites.FILE)
+        return isKeptOut(opening, files)
                 ? openOnCopy(replica, disk.worst(), replica.disk.worst())
                 : opening;
+    }
+
+    private boolean isKeptOut(Opening opening, SimDisk files) {
+        try {
+            return switch (opening) {
+                case Opening.Refused(String reason) -> isTornBeyondRepair(files, reason);
+                case Opening.Recovered recovered ->
+                        BootGuard.open(files, recovered.identity(), () -> 1, world::now)
+                                .isRefused();
+            };
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    /**
+     * An interrupted checkpoint can leave gaps in a segment that only the lost writes would fill.
+     */
+    static boolean isTornBeyondRepair(SimDisk files, String refusal) {
+        return files.has(LostWrites.FILE) && refusal.contains("segment-");
     }
 
     private Opening openOnCopy(SimHost<?> replica, SimDisk logCopy, SimDisk files) {

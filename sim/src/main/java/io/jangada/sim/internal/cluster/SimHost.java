@@ -296,6 +296,7 @@ public final class SimHost<R> {
         }
         startRefusal = reason;
         world.count("start refused");
+        corrupted |= SharedMachine.isTornBeyondRepair(disk, reason);
         if (!corrupted) {
             world.report("I21", id + " refused to start on an intact disk: " + reason);
         } else if (!reason.contains("segment-")
