@@ -427,7 +427,7 @@ public final class Member<R> {
         if (driver.isBehind()) {
             return Reason.BEHIND;
         }
-        return isApplierBehind() ? Reason.BUSY : null;
+        return isApplierBehind() || context.budget().isHostOverloaded() ? Reason.BUSY : null;
     }
 
     private boolean isApplierBehind() {
@@ -436,7 +436,7 @@ public final class Member<R> {
 
     /** See {@link Node#isBusy}. */
     public boolean isBusy() {
-        return isApplierBehind() || proposals.isBusy();
+        return isApplierBehind() || context.budget().isHostOverloaded() || proposals.isBusy();
     }
 
     /** See {@link Node#read(ReadMode)}. */

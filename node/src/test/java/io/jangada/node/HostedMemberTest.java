@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.budget.MemberBudget;
+import io.jangada.node.internal.budget.TimerLoad;
 import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.ScrubPolicy;
@@ -257,5 +258,19 @@ final class HostedMemberTest {
         newNeighbor(leader).proposals.charge(POOL_BYTES);
         assertThat(cluster.await(sent)).isEqualTo(new Outcome.Refused<>(Reason.TIMED_OUT));
         assertThat(cluster.await(unsent)).isEqualTo(new Outcome.Refused<>(Reason.BUSY));
+    }
+
+    @Test
+    void refusesProposalsWhileTooManyMembersWaitForATurn() {
+        cluster.budgets
+                .values()
+                .forEach(host -> host.timers.observeQueue(TimerLoad.WAITING_MEMBERS_MAX + 1));
+        assertThat(cluster.leader().add(1))
+                .isCompletedWithValue(new Outcome.Refused<>(Reason.BUSY));
+
+        cluster.budgets
+                .values()
+                .forEach(host -> host.timers.observeQueue(TimerLoad.WAITING_MEMBERS_MAX));
+        assertThat(cluster.await(cluster.leader().add(1))).isInstanceOf(Outcome.Applied.class);
     }
 }

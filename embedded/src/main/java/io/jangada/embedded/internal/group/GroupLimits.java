@@ -76,9 +76,12 @@ public final class GroupLimits {
         return budgetBytes / 16;
     }
 
-    /** The shared log's capacity, which it may hold in memory. The largest entry fits twice. */
+    /**
+     * The shared log's capacity, which it may hold in memory. The largest entry fits twice. A
+     * checkpoint takes an fsync for each group, so more groups need more room meanwhile.
+     */
     public int sharedLogBytes() {
-        return Math.clamp((budgetBytes / 8) >> 20, 10, 32) << 20;
+        return Math.clamp((budgetBytes / 8) >> 20, 10, 128) << 20;
     }
 
     public Limits storage() {

@@ -95,6 +95,11 @@ public final class MemberBudget {
         return host == null ? 0 : host.timers.commitWaitNanos();
     }
 
+    /** See {@link TimerLoad#isOverloaded}. */
+    public boolean isHostOverloaded() {
+        return host != null && host.timers.isOverloaded();
+    }
+
     /** Returns everything to the host. A second call does nothing. */
     public synchronized void close() {
         if (host != null && open) {

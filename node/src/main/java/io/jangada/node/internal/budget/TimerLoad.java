@@ -11,6 +11,12 @@ public final class TimerLoad {
     /** The timers of a host cost about as much as those of this many members at full pace. */
     public static final int MEMBERS_AT_FULL_PACE = 20;
 
+    /**
+     * Members take turns, so with more of them waiting, all their proposals would time out
+     * together.
+     */
+    public static final int WAITING_MEMBERS_MAX = 1024;
+
     private static final int SLOWDOWN_MAX = 128;
 
     /** A member without a leader sends no heartbeats, and its clients wait for its election. */
@@ -29,6 +35,8 @@ public final class TimerLoad {
 
     private final AtomicInteger awake = new AtomicInteger();
     private final AtomicInteger leaderless = new AtomicInteger();
+
+    private volatile boolean overloaded;
 
     // The longest recent wait, which decays. Only the Raft thread writes both.
     private volatile long waitNanos;
@@ -71,5 +79,18 @@ public final class TimerLoad {
     public long commitWaitNanos() {
         long nanos = waitNanos;
         return nanos < CONTENDED_WAIT_NANOS || awake.get() < 2 ? 0 : nanos * WAITS_PER_COMMIT;
+    }
+
+    /** Notes how many drivers wait for a turn. */
+    public void observeQueue(int members) {
+        boolean full = members > WAITING_MEMBERS_MAX;
+        if (full != overloaded) {
+            overloaded = full;
+        }
+    }
+
+    /** Whether the host should first finish the proposals that it has. */
+    public boolean isOverloaded() {
+        return overloaded;
     }
 }

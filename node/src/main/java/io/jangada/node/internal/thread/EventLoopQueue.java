@@ -50,6 +50,7 @@ final class EventLoopQueue extends RunQueue {
         synchronized (this) {
             part.queuedNanos = clock.now();
             add(part);
+            load.observeQueue(size());
             if (scheduled) {
                 return;
             }
@@ -106,6 +107,7 @@ final class EventLoopQueue extends RunQueue {
             ScheduledPart part;
             synchronized (this) {
                 part = poll();
+                load.observeQueue(size());
             }
             if (part != null && part.run()) {
                 submit(part);

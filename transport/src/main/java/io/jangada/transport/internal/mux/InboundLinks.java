@@ -47,6 +47,7 @@ final class InboundLinks implements ServerCallHandler<PacketBatch, PacketBatch> 
         if (groups.putIfAbsent(server.group, server) != null) {
             throw new IOException("this host already runs group " + server.group);
         }
+        context.groups.incrementAndGet();
         context.queueOnLoop(() ->
                 links.forEach(
                         link -> link.send(Packet.of(Packet.Kind.GROUP_STARTED, server.group))));
@@ -55,6 +56,7 @@ final class InboundLinks implements ServerCallHandler<PacketBatch, PacketBatch> 
     /** May be called on any thread. */
     void unregister(VirtualServer server) {
         if (groups.remove(server.group, server)) {
+            context.groups.decrementAndGet();
             context.queueOnLoop(() -> {
                 server.abortCalls();
                 outbound.forEach(link -> link.forgetUnknownGroup(server.group));

@@ -18,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -27,6 +28,9 @@ final class LinkContext {
     /** Each end of a link sends a heartbeat at every tick. */
     static final int TICKS_PER_ELECTION_TIMEOUT = 4;
 
+    /** A link may be silent for one election timeout for each so many groups of its host. */
+    static final int GROUPS_PER_TIMEOUT = 1000;
+
     private static final Logger LOG = System.getLogger(SharedSockets.class.getName());
 
     final SharedSockets.Settings settings;
@@ -34,6 +38,9 @@ final class LinkContext {
     final ShadedPeerSockets sockets;
     final ScheduledExecutorService loop;
     final RateLimitedLog warnings = new RateLimitedLog(LOG, this::runOffLoop, "");
+
+    /** The groups that this host runs. */
+    final AtomicInteger groups = new AtomicInteger();
 
     private final Executor otherLoop;
     private final AtomicLong freeBytes;
@@ -88,6 +95,14 @@ final class LinkContext {
     /** The ticks in {@code timeout}, or in the election timeout if that is longer. */
     long ticksIn(Duration timeout) {
         return Math.max(TICKS_PER_ELECTION_TIMEOUT, Math.ceilDiv(timeout.toNanos(), tickNanos()));
+    }
+
+    /**
+     * The pauses of the garbage collector grow with the groups, and so does the cost of taking one
+     * for a failure: all groups reconnect, which causes the next pause.
+     */
+    long silentTicksMin() {
+        return (long) (groups.get() / GROUPS_PER_TIMEOUT) * TICKS_PER_ELECTION_TIMEOUT;
     }
 
     /** Runs the task at once if the caller is the Raft thread. Returns false if that has ended. */

@@ -74,8 +74,9 @@ abstract class LinkEnd {
     }
 
     final void tick() {
-        if (++silentTicks > silentTicksMax) {
-            long millis = TimeUnit.NANOSECONDS.toMillis(silentTicksMax * context.tickNanos());
+        long limit = Math.max(silentTicksMax, context.silentTicksMin());
+        if (++silentTicks > limit) {
+            long millis = TimeUnit.NANOSECONDS.toMillis(limit * context.tickNanos());
             end(Status.UNAVAILABLE.withDescription("the link was silent for " + millis + " ms"));
         } else {
             sendHeartbeat();

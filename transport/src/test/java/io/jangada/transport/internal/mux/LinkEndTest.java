@@ -2,6 +2,7 @@ package io.jangada.transport.internal.mux;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.testing.Await;
 import io.jangada.transport.TestTransport;
@@ -9,6 +10,7 @@ import io.jangada.transport.TestTransport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -133,5 +135,25 @@ final class LinkEndTest {
         Await.until(() -> events.size() == 6);
         assertThat(events)
                 .containsExactly("packet 1", "next", "packet 2", "timer", "packet 3", "next");
+    }
+
+    @Test
+    void hostWithThousandsOfGroupsToleratesALongerSilence() throws IOException {
+        InboundLinks links = new InboundLinks(context, new OutboundLinks(context));
+        ServerServiceDefinition service = ServerServiceDefinition.builder("peer").build();
+        for (int group = 1; group < 4 * LinkContext.GROUPS_PER_TIMEOUT; group++) {
+            new VirtualServer(links, group, service).start();
+        }
+        new VirtualServer(links, 0, service).start().shutdown();
+
+        context.queueOnLoop(() -> {
+            link.setSilenceTimeout(Duration.ofSeconds(1));
+            while (!link.hasEnded()) {
+                link.tick();
+            }
+        });
+
+        Await.until(outcome::isDone);
+        assertThat(outcome.join().getDescription()).isEqualTo("the link was silent for 3000 ms");
     }
 }
