@@ -59,12 +59,35 @@ record GroupCoordinator(HostSettings settings, HostCalls calls) {
                     if (found.stream().allMatch(Response::running)) {
                         throw invalid(group, "already exists");
                     }
+                    requireOneCodec(
+                            group,
+                            List.copyOf(wanted.keySet()),
+                            found.stream().map(Response::codec).toList());
                     boolean begun = found.stream().anyMatch(each -> each.entry().isLive());
                     return withEffect(
                             callAll(Step.RESERVE, begun ? Map.of() : wanted)
                                     .thenCompose(reserved -> callAll(Step.START, wanted))
                                     .thenCompose(started -> callAll(Step.AWAIT_READY, wanted)));
                 });
+    }
+
+    /** Each host has the codec at its position. An untyped state machine fits any codec. */
+    static void requireOneCodec(long group, List<String> hosts, List<String> codecs) {
+        Map<String, String> uses = new TreeMap<>();
+        for (int i = 0; i < hosts.size(); i++) {
+            String codec = codecs.get(i);
+            if (!codec.isEmpty()) {
+                uses.putIfAbsent(
+                        codec,
+                        "\"%s\" on host %s".formatted(codec, PeerUrls.toAddress(hosts.get(i))));
+            }
+        }
+        if (uses.size() > 1) {
+            throw invalid(
+                    group,
+                    "needs one command codec, but its state machine has "
+                            + String.join(" and ", uses.values()));
+        }
     }
 
     /** Ends when all calls have, even if one fails. */

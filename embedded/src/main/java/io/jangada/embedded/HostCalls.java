@@ -42,7 +42,7 @@ record HostCalls(
     CompletableFuture<Response> describeIfReachable(String host, long group) {
         CatalogEntry absent = CatalogEntry.absent(group);
         return attempt(new HostRequest(Step.DESCRIBE, settings.url(), host, absent, "", ""))
-                .exceptionally(unreachable -> new Response(absent, false));
+                .exceptionally(unreachable -> new Response(absent, false, ""));
     }
 
     CompletableFuture<Response> call(String host, Step step, CatalogEntry entry) {

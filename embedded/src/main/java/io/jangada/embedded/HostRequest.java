@@ -35,28 +35,30 @@ record HostRequest(
      * The group on the asked host after the step.
      *
      * @param entry with the latest members that the replica knows
+     * @param codec the name of the command codec; empty if the state machine is untyped or unknown
      */
-    record Response(CatalogEntry entry, boolean running) {
+    record Response(CatalogEntry entry, boolean running, String codec) {
         Bytes encode() {
-            return encodeFields("OK", Boolean.toString(running), entry.encode());
+            return encodeFields("OK", Boolean.toString(running), codec, entry.encode());
         }
 
         static Bytes encodeFailure(RaftException failure) {
             return encodeFields(
                     failure.reason().name(),
                     Boolean.toString(failure.mayHaveTakenEffect()),
+                    "",
                     String.valueOf(failure.getMessage()));
         }
 
         /** Throws the {@link RaftException} of a step that has failed. */
         static Response decode(Bytes bytes) {
             try {
-                String[] fields = decodeFields(bytes, 3);
+                String[] fields = decodeFields(bytes, 4);
                 boolean flag = Boolean.parseBoolean(fields[2]);
                 if (!fields[1].equals("OK")) {
-                    throw new RaftException(FailureReason.valueOf(fields[1]), fields[3], flag);
+                    throw new RaftException(FailureReason.valueOf(fields[1]), fields[4], flag);
                 }
-                return new Response(CatalogEntry.decode(fields[3]), flag);
+                return new Response(CatalogEntry.decode(fields[4]), flag, fields[3]);
             } catch (IOException | IllegalArgumentException malformed) {
                 throw unreadable(malformed).asUnknown();
             }

@@ -53,6 +53,7 @@ final class HostRuntime<R> {
 
     private final HostSettings settings;
     private final SharedSockets sockets;
+    private final ReplicaReadmissions readmissions;
     private final HostEnvironment environment;
     private final HostLeadership leadership = new HostLeadership();
 
@@ -159,13 +160,10 @@ final class HostRuntime<R> {
                         leadership,
                         new GroupLogs(scheduler));
         calls = new HostCalls(settings, sockets, gate, this::execute);
+        readmissions = new ReplicaReadmissions(storage, calls, opener, lifecycle);
         replicas =
                 new HostedReplicas<>(
-                        storage,
-                        opener,
-                        new GroupTasks(lifecycle),
-                        gate,
-                        new ReplicaReadmissions(storage, calls, opener, lifecycle));
+                        storage, opener, new GroupTasks(lifecycle), gate, readmissions);
         tools = new ReplicaTools<>(storage, opener, replicas);
     }
 
@@ -200,8 +198,7 @@ final class HostRuntime<R> {
     private CompletableFuture<Void> awaitGroup(HostRequest request, CatalogEntry own) {
         return switch (request.step()) {
             case AWAIT_READY -> replicas.require(own.group()).awaitReady();
-            case READMIT ->
-                    ReplicaReadmissions.grant(replicas.require(own.group()), own, request.entry());
+            case READMIT -> readmissions.grant(replicas.require(own.group()), own, request.entry());
             case MOVE -> moveInTurn(request, own);
             case DESCRIBE, CHECK, RESERVE, START, REMOVE, DELETE -> CompletableFuture.allOf();
         };

@@ -148,10 +148,21 @@ final class HostedReplicas<R> {
                 deleteUnlisted(group);
             }
         }
-        Response response = new Response(inspect(group), isRunning(group));
+        Response response = new Response(inspect(group), isRunning(group), codecName(step, entry));
         // A replica that closes with its host must not be taken for a failed one.
         requireHostOpen();
         return response;
+    }
+
+    /** A check asks the factory, unless a machine is open or the replica will have no peer. */
+    private String codecName(HostRequest.Step step, CatalogEntry wanted) throws IOException {
+        long group = wanted.group();
+        boolean hasPeers = wanted.record().isJoined() || wanted.hosts().size() > 1;
+        if (step == HostRequest.Step.CHECK && hasPeers && whenReleased(group).isDone()) {
+            return opener.probeCodec(wanted, storage.directory().probe(group));
+        }
+        RaftNode<R> node = nodes.get(group);
+        return node == null ? "" : node.codecName();
     }
 
     private void check(CatalogEntry wanted) throws IOException {

@@ -16,15 +16,20 @@ import java.util.function.Function;
 final class ProposalSubmitter<R> {
     private final Node<R> node;
 
-    /** Null unless the state machine is typed. */
-    private final @Nullable String codecName;
+    private final String codecName;
 
     ProposalSubmitter(Node<R> node, StateMachine<R> machine) {
         this.node = node;
-        this.codecName =
-                machine instanceof TypedStateMachine<?, ?> typed
-                        ? typed.commandCodec().name()
-                        : null;
+        this.codecName = codecNameOf(machine);
+    }
+
+    /** Empty unless the state machine is typed. */
+    static String codecNameOf(StateMachine<?> machine) {
+        return machine instanceof TypedStateMachine<?, ?> typed ? typed.commandCodec().name() : "";
+    }
+
+    String codecName() {
+        return codecName;
     }
 
     CompletableFuture<RaftOutcome<R>> propose(Bytes command) {
@@ -50,7 +55,7 @@ final class ProposalSubmitter<R> {
             Function<Bytes, CompletableFuture<RaftOutcome<R>>> propose) {
         String name = Arguments.requireNonNull("codec", codec).name();
         Arguments.requireNonNull("command", command);
-        if (codecName != null
+        if (!codecName.isEmpty()
                 && !name.equals(codecName)
                 && !name.equals(RaftCodec.ofBytes().name())) {
             return rejected(

@@ -38,7 +38,10 @@ public final class RaftException extends RuntimeException {
         return switch (reason) {
             case BUSY -> new RaftException(FailureReason.BUSY, "too many requests are pending");
             case BEHIND ->
-                    new RaftException(FailureReason.BEHIND, "this member lags behind the leader");
+                    new RaftException(
+                            FailureReason.BEHIND,
+                            "this member lags behind the leader; if this lasts, check whether the"
+                                    + " state machine is slow or stuck in apply");
             case NO_LEADER ->
                     new RaftException(
                             FailureReason.NO_LEADER,

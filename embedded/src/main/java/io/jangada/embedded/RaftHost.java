@@ -62,7 +62,8 @@ public final class RaftHost<R> implements AutoCloseable {
      * ready. They must be running; this host need not be among them.
      *
      * <p>It fails with {@link FailureReason#INVALID} if the group exists or existed on one of them
-     * or on this host, or if one has reached its {@link #groupsMax}.
+     * or on this host, if one has reached its {@link #groupsMax}, or if their command codecs
+     * differ.
      *
      * @param hosts 1 to 64 addresses, in any order
      */

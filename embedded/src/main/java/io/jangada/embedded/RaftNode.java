@@ -1,7 +1,6 @@
 package io.jangada.embedded;
 
 import io.jangada.embedded.internal.CallbackExecutor;
-import io.jangada.embedded.internal.LibraryAdvice;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.membership.MembershipChange;
@@ -91,6 +90,9 @@ public final class RaftNode<R> implements AutoCloseable {
     /** Null in a host, which has one for all groups. */
     private volatile @Nullable RemoteAccess remote;
 
+    /** For the node's log thread, which starts before {@link #node} is set. */
+    private volatile Supplier<Members> latestMembers = () -> Members.NONE;
+
     RaftNode(MemberSettings settings, Host<?> host, StateMachine<R> machine) throws IOException {
         Config config = settings.config();
         GrpcTransport transport = host.transport();
@@ -110,15 +112,11 @@ public final class RaftNode<R> implements AutoCloseable {
         try {
             this.node =
                     host.start(
-                            config,
-                            machine,
-                            transport,
-                            events,
-                            LibraryAdvice::nameOf,
-                            settings.versions());
+                            config, machine, transport, events, this::nameOf, settings.versions());
         } catch (UncheckedIOException unbound) {
             throw new IOException(unbound.getMessage(), unbound.getCause());
         }
+        this.latestMembers = node::members;
         this.proposals = new ProposalSubmitter<>(node, machine);
         this.requestTimeout = settings.requestTimeout();
         this.electionTimeoutNanos = config.core().electionTimeoutMin();
@@ -152,6 +150,19 @@ public final class RaftNode<R> implements AutoCloseable {
 
     ClientRequests<R> clientRequests() {
         return clientRequests;
+    }
+
+    /** A member's name in the node's log lines. */
+    private String nameOf(ServerId member) {
+        List<String> urls =
+                Membership.addressesOf(latestMembers.get()).urls().getOrDefault(member, List.of());
+        return "member "
+                + member.value()
+                + (urls.isEmpty() ? "" : " at " + PeerUrls.toAddress(urls.getFirst()));
+    }
+
+    String codecName() {
+        return proposals.codecName();
     }
 
     GrpcTransport transport() {

@@ -11,7 +11,9 @@ import java.io.IOException;
 public interface ReplicaFactory<R> {
     /**
      * Returns a new builder with a new state machine, whenever a replica is created, reopened or
-     * restored. The host closes a machine that is {@link AutoCloseable} after its last use.
+     * restored. The host closes a machine that is {@link AutoCloseable} after its last use. Before
+     * a creation or a move, it asks for one more machine, with a temporary directory, only to
+     * compare its command codec with those of the other hosts.
      *
      * <p>The host's threads call this for several groups at once. It may block, but must not wait
      * for the host. If it throws, only this group {@linkplain RaftHost#failedGroups fails}. So it

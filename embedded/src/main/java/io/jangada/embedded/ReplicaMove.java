@@ -46,18 +46,27 @@ record ReplicaMove(HostCalls calls, RaftNode<?> node, CatalogEntry own, String f
         }
         ServerId present = entry.record().memberId();
         if (target.running() && present.equals(plan.listed())) {
+            requireSameCodec(target);
             return GroupCoordinator.withEffect(finish(plan, present));
         }
         MembershipChange.Join join = plan.newJoin(Chance.system()::bits);
         ServerId id = join.id();
         CatalogEntry wanted = CatalogEntry.wanted(own.group(), entry.key(), recordOf(id, plan));
         return calls.call(to, Step.CHECK, wanted)
+                .thenAccept(this::requireSameCodec)
                 .thenCompose(checked ->
                         node.changeIf(join, current -> plan.requireJoinable(id, current)))
                 .thenCompose(joined ->
                         GroupCoordinator.withEffect(
                                 start(plan, entry, wanted)
                                         .thenCompose(started -> finish(plan, id))));
+    }
+
+    private void requireSameCodec(Response target) {
+        GroupCoordinator.requireOneCodec(
+                own.group(),
+                List.of(calls.settings().url(), to),
+                List.of(node.codecName(), target.codec()));
     }
 
     /** Returns the id of the member at {@code url}, or 0. */

@@ -1,16 +1,19 @@
 package io.jangada.embedded;
 
 import io.jangada.embedded.internal.CallbackExecutor;
+import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.group.CatalogEntry;
 import io.jangada.embedded.internal.group.GroupLogs;
 import io.jangada.embedded.internal.group.GroupScheduler;
 import io.jangada.embedded.internal.group.ReplicaDirectory;
 import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.node.StateMachine;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.internal.mux.SharedSockets;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 
 /**
  * Builds a replica from the application's factory and the parts that its host shares. Its methods
@@ -88,6 +91,32 @@ record ReplicaOpener<R>(
             return builder.tls(tls);
         }
         return settings.urls().plaintextAllowed() ? builder.plaintext() : builder;
+    }
+
+    /**
+     * Returns the codec name of a state machine that is discarded at once. It is empty if the
+     * factory fails, which the replica's start reports.
+     */
+    String probeCodec(CatalogEntry wanted, Path scratch) throws IOException {
+        long group = wanted.group();
+        StateMachine<R> machine = null;
+        try {
+            RaftNodeBuilder<R> builder =
+                    factory.create(
+                            new GroupReplica(group, wanted.record().memberId().value(), scratch));
+            builder.claimForHost(config -> config); // Throws if another replica uses the builder.
+            machine = builder.machine();
+            return ProposalSubmitter.codecNameOf(machine);
+        } catch (Throwable failure) {
+            log(group).log(Level.DEBUG, "cannot find out its codec", failure);
+            return "";
+        } finally {
+            if (machine instanceof AutoCloseable closeable) {
+                close(group, closeable);
+            }
+            Thread.interrupted(); // The factory may have set the flag of the host's thread.
+            LibraryDirectory.deleteTree(scratch);
+        }
     }
 
     private void close(long group, AutoCloseable machine) {

@@ -47,22 +47,31 @@ final class ReplicaReadmissions {
     }
 
     /** The asked host's side. A late request must not re-admit a member of a namesake. */
-    static CompletableFuture<Void> grant(RaftNode<?> node, CatalogEntry own, CatalogEntry refused) {
+    CompletableFuture<Void> grant(RaftNode<?> node, CatalogEntry own, CatalogEntry refused) {
         if (!own.isOf(refused.record().clusterId())) {
             throw GroupCoordinator.invalid(own.group(), "has another history on this host");
         }
-        return node.readmitMember(refused.record().memberId().value()).thenAccept(members -> {});
+        long member = refused.record().memberId().value();
+        String event =
+                "re-admitted member %d, which may have lost writes to damage in its host's shared log"
+                        .formatted(member);
+        return node.readmitMember(member)
+                .thenAccept(members -> opener.log(own.group()).log(Level.WARNING, event));
     }
 
     void onOpened(long group, RaftNode<?> node) {
         if (!Files.exists(marker(group))) {
+            if (node.isRefused()) {
+                opener.log(group).log(Level.WARNING, String.valueOf(node.stopReason()));
+            }
             return;
         }
         if (node.isRefused()) {
             String reason =
-                    "damage in the shared log may have cost this replica acknowledged writes; it"
-                        + " waits until the other voters, which must be a majority, re-admit it. If"
-                        + " they never can, call forceNewGroup";
+                    "damage in the shared log may have cost this replica acknowledged writes; the"
+                        + " other voters re-admit it automatically once they are a running"
+                        + " majority. Only if they never can be, call forceNewGroup on the replica"
+                        + " with the newest data";
             node.explainRefusal(reason);
             opener.log(group).log(Level.WARNING, reason);
         }

@@ -77,7 +77,7 @@ class HostDeletionTest extends HostTestBase {
 
         GroupCoordinator.all(Stream.generate(() -> host(a).addReplica(7, b)).limit(8).toList())
                 .join();
-        assertThat(started).hasValue(1);
+        assertThat(started).hasValue(2); // One machine is only asked for its codec.
         assertThat(members(b, 7)).containsOnly(a, b);
     }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 class HostLogDamageTest extends HostTestBase {
@@ -43,14 +44,18 @@ class HostLogDamageTest extends HostTestBase {
         // These two are a majority, and neither has the acknowledged command.
         start(b, c);
         assertThat(host(c).failedGroups()).containsOnlyKeys(1L);
-        assertThat(host(c).failedGroups().get(1L)).contains("damage in the shared log");
+        assertThat(host(c).failedGroups().get(1L))
+                .contains("damage in the shared log", "automatically");
         assertThat(add(c, 2, 1)).isEqualTo(6);
         stop(c);
         start(c);
         assertThat(host(c).failedGroups()).containsOnlyKeys(1L);
 
-        start(a);
-        Await.until("the replica is re-admitted", () -> host(c).failedGroups().isEmpty());
+        try (var warnings = new CapturedWarnings()) {
+            start(a);
+            Await.until("the replica is re-admitted", () -> host(c).failedGroups().isEmpty());
+            assertThat(warnings.lines).noneMatch(line -> line.contains("second copy"));
+        }
         assertThat(add(c, 1, 1)).isEqualTo(AMOUNT + 2);
         stop(a);
         assertThat(add(c, 1, 1)).isEqualTo(AMOUNT + 3);
@@ -69,6 +74,18 @@ class HostLogDamageTest extends HostTestBase {
         assertThat(host(a).failedGroups().get(1L)).contains("forceNewGroup");
         host(a).forceNewGroup(1, host(a).verifyGroup(1).join().clusterId(), 1).join();
         assertThat(add(a, 1, 1)).isEqualTo(6);
+    }
+
+    @Test
+    void replicaThatIsRefusedForAnotherCauseNamesTheCommandAtEachStart() throws IOException {
+        start(a);
+        host(a).createGroup(1, List.of(a)).join();
+        Objects.requireNonNull(host(a).group(1).transport().bootGuard()).markRefused();
+        stop(a);
+        try (var warnings = new CapturedWarnings()) {
+            start(a);
+            warnings.await("second copy", "jangada raft readmit --group 1 1");
+        }
     }
 
     /** With these put back, the directory is as after a crash before the next checkpoint. */

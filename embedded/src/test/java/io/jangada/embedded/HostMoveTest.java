@@ -16,12 +16,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Handler;
-import java.util.logging.Level;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
-import java.util.logging.StreamHandler;
 
 /** Moves keep a group's size, and need no operator. */
 @Tag("long")
@@ -116,19 +110,8 @@ class HostMoveTest extends HostTestBase {
             hosts.put(address, builder(address).tls(ca, certificate, key).start());
         }
         host(a).createGroup(41, abc).join();
-        List<String> warnings = new CopyOnWriteArrayList<>();
-        Handler handler =
-                new StreamHandler() {
-                    @Override
-                    public synchronized void publish(LogRecord line) {
-                        if (line.getLevel().intValue() >= Level.WARNING.intValue()) {
-                            warnings.add(line.getMessage());
-                        }
-                    }
-                };
-        Logger logger = Logger.getLogger("io.jangada");
-        logger.addHandler(handler);
-        try {
+        CapturedWarnings warnings = new CapturedWarnings();
+        try (warnings) {
             host(a).moveReplica(41, c, d).join();
             host(a).moveReplica(41, a, c).join();
             // This source has to learn of its removal from a refusal.
@@ -136,10 +119,8 @@ class HostMoveTest extends HostTestBase {
             host(b).moveReplica(41, d, a).join();
             hosts.put(d, builder(d).tls(ca, certificate, key).start());
             Await.until(() -> host(d).groups().isEmpty());
-        } finally {
-            logger.removeHandler(handler);
         }
         // A starved machine may warn of elections.
-        assertThat(warnings).noneMatch(line -> line.startsWith("group 41: refused"));
+        assertThat(warnings.lines).noneMatch(line -> line.startsWith("group 41: refused"));
     }
 }

@@ -38,8 +38,12 @@ abstract class HostTestBase {
     }
 
     RaftHostBuilder<Long> builder(String address) {
+        return builder(address, replica -> factory.create(replica));
+    }
+
+    RaftHostBuilder<Long> builder(String address, ReplicaFactory<Long> machines) {
         return RaftHost.<Long>builder(
-                        replica -> factory.create(replica).requestTimeout(Duration.ofSeconds(30)))
+                        replica -> machines.create(replica).requestTimeout(Duration.ofSeconds(30)))
                 .cluster("ledger")
                 .directory(directory(address))
                 .address(address)

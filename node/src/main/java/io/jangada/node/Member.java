@@ -294,7 +294,8 @@ public final class Member<R> {
         this.metrics = new NodeMetrics(driver, context, queries);
         this.startupGate = new StartupGate(driver.versions().settled());
         this.readiness =
-                new ReadinessRules(driver, startupGate, transport.bootGuard(), this::stats);
+                new ReadinessRules(
+                        driver, startupGate, transport.bootGuard(), this::stats, context.inbox());
         this.catchUp =
                 new CatchUpWorker(
                         driver,

@@ -77,6 +77,7 @@ class ReadinessTest {
         long index = write(world.leader());
         assertThat(awaitCause(follower, Cause.BEHIND))
                 .endsWith("of " + index + " committed entries");
+        until(follower, () -> follower.member.readiness().reason().contains("state machine"));
         follower.applying = true;
         awaitCause(follower, Cause.NONE);
         world.partitioned.add(follower.id);

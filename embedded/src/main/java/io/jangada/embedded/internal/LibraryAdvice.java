@@ -1,7 +1,5 @@
 package io.jangada.embedded.internal;
 
-import io.jangada.raft.ServerId;
-
 import java.util.regex.Pattern;
 
 /**
@@ -24,13 +22,6 @@ public final class LibraryAdvice {
                             + "([0-9a-f]{1,16}(?:, [0-9a-f]{1,16})*)\\b");
 
     private LibraryAdvice() {}
-
-    /**
-     * The name that the node's log lines put before a hexadecimal id, unless the two are the same.
-     */
-    public static String nameOf(ServerId member) {
-        return member.value() < 10 ? "" : "member " + member.value();
-    }
 
     /**
      * Converts the member ids in a text of the node or the transport, but not those that {@link

@@ -122,6 +122,15 @@ public final class HostDirectory implements Closeable {
         return groups().resolve(Long.toString(group));
     }
 
+    /** For a state machine that is only asked for its codec. */
+    public Path probe(long group) {
+        return probes().resolve(Long.toString(group));
+    }
+
+    Path probes() {
+        return path.resolve("probes");
+    }
+
     /** The groups that have files. */
     List<Long> listReplicas() throws IOException {
         FileDisk.create(groups());

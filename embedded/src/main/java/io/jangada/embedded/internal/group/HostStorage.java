@@ -1,5 +1,6 @@
 package io.jangada.embedded.internal.group;
 
+import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.Clock;
 import io.jangada.node.internal.sharedlog.GroupFiles;
@@ -31,6 +32,7 @@ public record HostStorage(
     /** Finishes interrupted deletions, and replays the shared log. */
     public static HostStorage open(HostDirectory directory, GroupLimits limits, Clock clock)
             throws IOException {
+        LibraryDirectory.deleteTree(directory.probes());
         GroupFiles files = new GroupFiles(GroupFiles.DESCRIPTORS_MAX);
         Disk catalogDisk = files.open(directory.catalog());
         try {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -28,6 +29,9 @@ public final class PeerCodecs {
     private final CodecSupport own;
     private final Supplier<Members> members;
     private final Map<ServerId, CodecSupport> advertised = new ConcurrentHashMap<>();
+
+    /** The names of the codecs for which peers were last refused. */
+    private final Map<ServerId, String> conflicts = new ConcurrentSkipListMap<>();
 
     /** The highest version that needs no check. It is unlimited unless the transport advertises. */
     private final AtomicInteger admitted = new AtomicInteger(CodecSupport.VERSION_MAX);
@@ -52,6 +56,26 @@ public final class PeerCodecs {
             advertised.keySet().retainAll(members.get().all());
         }
         advertised.put(peer, support);
+        conflicts.remove(peer);
+    }
+
+    public void onConflict(ServerId peer, CodecSupport support) {
+        if (conflicts.size() >= ENTRIES_MAX) {
+            conflicts.keySet().retainAll(members.get().all());
+        }
+        conflicts.put(peer, support.name());
+    }
+
+    /** Names a member that is refused for its codec, or returns null. */
+    public @Nullable String describeConflict() {
+        Set<ServerId> current = members.get().all(); // Empty while this member joins.
+        for (Map.Entry<ServerId, String> peer : conflicts.entrySet()) {
+            if (current.isEmpty() || current.contains(peer.getKey())) {
+                return "this member has the command codec \"%s\", but member %s has \"%s\""
+                        .formatted(own.name(), peer.getKey(), peer.getValue());
+            }
+        }
+        return null;
     }
 
     /**

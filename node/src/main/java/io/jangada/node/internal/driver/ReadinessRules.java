@@ -5,6 +5,7 @@ import io.jangada.node.Readiness.Cause;
 import io.jangada.node.Stats;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.RefusalAdvice;
+import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,11 @@ import java.util.function.Supplier;
  * each call, so the path of a ready member neither locks nor allocates.
  */
 public record ReadinessRules(
-        Driver<?> driver, StartupGate startup, @Nullable BootGuard guard, Supplier<Stats> stats) {
+        Driver<?> driver,
+        StartupGate startup,
+        @Nullable BootGuard guard,
+        Supplier<Stats> stats,
+        PeerCodecs.CodecSource codecs) {
 
     /**
      * Whether a cause applies that can end the readiness of a running member. Unlike {@link
@@ -38,8 +43,9 @@ public record ReadinessRules(
         }
         String founding = guard == null ? null : guard.founding().describe();
         if (guard != null && founding != null) {
-            return Readiness.notReady(
-                    guard.founding().isRefused() ? Cause.REFUSED : Cause.NO_LEADER, founding);
+            return guard.founding().isRefused()
+                    ? Readiness.notReady(Cause.REFUSED, founding)
+                    : noLeader(founding);
         }
         if (driver.isRefused()) {
             return Readiness.notReady(
@@ -65,11 +71,14 @@ public record ReadinessRules(
                             + "; this member needs another member's snapshot to repair its store");
         }
         if (status.leader() == null) {
-            return Readiness.notReady(Cause.NO_LEADER, describeWait(status));
+            return noLeader(describeWait(status));
         }
         if (driver.isBehind()) {
-            return Readiness.notReady(
-                    Cause.BEHIND, "this member lags behind the leader: " + describeWait(status));
+            String lag =
+                    driver.applyMonitor().isStuck()
+                            ? "this member's state machine makes no progress: "
+                            : "this member lags behind the leader: ";
+            return Readiness.notReady(Cause.BEHIND, lag + describeWait(status));
         }
         if (!startup.isOpen()) {
             return Readiness.notReady(Cause.CATCHING_UP, describeWait(status));
@@ -80,6 +89,13 @@ public record ReadinessRules(
                     "this member's state machine is stuck after index " + status.lastApplied());
         }
         return Readiness.READY;
+    }
+
+    private Readiness noLeader(String wait) {
+        PeerCodecs peers = codecs.codecs();
+        String conflict = peers == null ? null : peers.describeConflict();
+        return Readiness.notReady(
+                Cause.NO_LEADER, conflict == null ? wait : conflict + "; " + wait);
     }
 
     private String describeWait(Status status) {

@@ -21,7 +21,11 @@ public record MemberNames(Function<ServerId, String> names) {
     /** For example {@code n1 (8e9e05c52164694d)}, or {@code member 3} without a name. */
     String of(ServerId member) {
         String name = names.apply(member).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
-        return name.isEmpty() ? "member " + member : name + " (" + member + ")";
+        String plain = "member " + member;
+        if (name.equals(plain) || name.startsWith(plain + " ")) {
+            return name; // It shows the id already.
+        }
+        return name.isEmpty() ? plain : name + " (" + member + ")";
     }
 
     String of(Collection<ServerId> members) {

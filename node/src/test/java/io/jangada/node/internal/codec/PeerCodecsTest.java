@@ -56,4 +56,15 @@ final class PeerCodecsTest {
         assertThat(List.of("", "order,0,1", "order,9999999999,1", "a b,1,1"))
                 .allMatch(text -> CodecSupport.parse(text) == null);
     }
+
+    @Test
+    void conflictEndsWhenThePeerIsAcceptedOrRemoved() {
+        CodecSupport other = new CodecSupport("other", 1, true);
+        codecs.onConflict(SECOND, other);
+        codecs.onConflict(THIRD, other);
+        codecs.onAdvertised(SECOND, NEW);
+        assertThat(codecs.describeConflict()).endsWith("\"order\", but member 3 has \"other\"");
+        members = members.without(THIRD);
+        assertThat(codecs.describeConflict()).isNull();
+    }
 }

@@ -55,4 +55,11 @@ final class CodecExchange {
             known.onAdvertised(peer, support);
         }
     }
+
+    void onRefused(ServerId peer, CodecSupport support) {
+        PeerCodecs known = codecs;
+        if (known != null) {
+            known.onConflict(peer, support);
+        }
+    }
 }

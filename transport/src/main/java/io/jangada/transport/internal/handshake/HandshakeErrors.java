@@ -2,6 +2,7 @@ package io.jangada.transport.internal.handshake;
 
 import io.jangada.node.PeerHandshake;
 import io.jangada.node.boot.RefusalAdvice;
+import io.jangada.node.boot.Ruling;
 import io.jangada.raft.ServerId;
 
 import java.util.List;
@@ -126,6 +127,12 @@ public final class HandshakeErrors {
     /** Whether the refusal can stem from a membership change that only one side knows yet. */
     static boolean isOtherMembership(String description) {
         return OTHER_MEMBERSHIP.matcher(description).matches();
+    }
+
+    /** Whether the caller has said itself that its directory is refused. */
+    static boolean isAlreadyRefused(String description) {
+        return description.endsWith(
+                " is refused: " + RefusalAdvice.evidence(Ruling.Cause.ALREADY_REFUSED));
     }
 
     static boolean isOtherHistory(String description) {

@@ -110,12 +110,15 @@ public final class HelloExchange {
     }
 
     /**
-     * Whether a refusal needs no operator, because a host starts and deletes its replicas as their
-     * membership changes.
+     * Whether a refusal needs no warning. A host starts and deletes its replicas as their
+     * membership changes. A replica that knows itself to be refused has logged why, and only its
+     * host knows whether that needs an operator.
      */
     public boolean isRoutine(String description) {
         boolean hosted = !peers.logPrefix().isEmpty();
-        return hosted && HandshakeErrors.isOtherMembership(description);
+        return hosted
+                && (HandshakeErrors.isOtherMembership(description)
+                        || HandshakeErrors.isAlreadyRefused(description));
     }
 
     /** Whether the request comes from the address of a member that has run in this cluster. */
@@ -306,6 +309,9 @@ public final class HelloExchange {
         }
         String otherCodec = codecs.findMismatch(codec);
         if (otherCodec != null) {
+            if (verified) {
+                codecs.onRefused(from, codec);
+            }
             return new Refused(otherCodec);
         }
         if (boots.hasOtherHistory(from, partners)) {
