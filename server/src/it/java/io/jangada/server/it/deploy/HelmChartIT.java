@@ -181,13 +181,17 @@ final class HelmChartIT {
         assertThat(generation(kubelet)).as("no pod restarts").isEqualTo(generation);
         members.getFirst().close();
         removeAndAdd(shell, "jangada-0");
-        kubernetes.kubectlOk("delete", "-n", "restored", "pvc/data-jangada-0", "pod/jangada-0");
+        String claim = "pvc/data-jangada-0";
+        String oldUid = text(kubelet.get(claim), "metadata.uid");
+        // kubectl 1.34 can mistake a replacement for the deleted object (Kubernetes issue 135562).
+        kubernetes.kubectlOk("delete", "--wait=false", "-n", "restored", claim, "pod/jangada-0");
         containers.loseVolume("data-jangada-0");
         Await.sparingly(
                 "a new claim",
-                () ->
-                        kubernetes.kubectl("get", "-n", "restored", "pvc/data-jangada-0").status()
-                                == 0);
+                () -> {
+                    ExitResult found = kubernetes.kubectl("get", "-n", "restored", claim, "-ojson");
+                    return found.status() == 0 && !found.out().contains(oldUid);
+                });
         JsonObject replacement = kubelet.awaitPods(MEMBERS, 3).getFirst();
         containers.start(kubelet.container(replacement));
         kubelet.await(replacement, "readinessProbe");
