@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * Asks the other hosts of a group in turn to re-admit a replica with {@link LostWrites}. Any other
- * refused directory waits for the operator, who may have a better copy. Thread-safe.
+ * refused directory waits for the operator, because a better copy may exist. Thread-safe.
  */
 final class ReplicaReadmissions {
     private static final int REQUESTS_MAX = 32;
