@@ -34,6 +34,7 @@ final class ServerThreadsTest {
                         "systemd.SystemdNotifier",
                         // Other commands.
                         "cli.DemoCommand",
+                        "cli.ScratchDirectory",
                         "datadir.StoreInspection",
                         "Training",
                         "TrainingClients");

@@ -1,5 +1,6 @@
 package io.jangada.server;
 
+import io.jangada.server.cli.BackupCommand;
 import io.jangada.server.cli.CertificatesCommand;
 import io.jangada.server.cli.DemoCommand;
 import io.jangada.server.cli.RaftCommand;
@@ -33,6 +34,7 @@ import java.util.concurrent.atomic.AtomicReference;
             DemoCommand.class,
             ReplayCommand.class,
             SnapshotCommand.class,
+            BackupCommand.class,
             VerifyCommand.class,
             RepairCommand.class,
             CertificatesCommand.class,

@@ -4,6 +4,7 @@ import io.jangada.api.internal.ProgressLine;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.offline.BackupRestorer;
 import io.jangada.node.ClusterVersion;
+import io.jangada.server.archive.RestorePoint;
 import io.jangada.server.backup.BackupFile;
 import io.jangada.server.backup.RestoreSource;
 import io.jangada.server.bbolt.BboltReader;
@@ -15,6 +16,8 @@ import io.jangada.server.datadir.ForeignDataCheck;
 import io.jangada.server.datadir.ServerRestore;
 import io.jangada.server.etcdfile.EtcdSnapshotFile;
 import io.jangada.server.etcdfile.EtcdSnapshotFile.HashCheck;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,6 +32,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.LongConsumer;
@@ -90,12 +94,23 @@ public final class SnapshotCommand implements Callable<Integer> {
         @SuppressWarnings("UnusedVariable")
         private boolean ignoredSwitch;
 
-        Path file(String command) throws StartupException {
+        private void rejectUnknownFlags() throws StartupException {
             for (String argument : arguments) {
                 if (argument.startsWith("-")) {
                     throw new StartupException("unknown flag: " + argument.split("=", 2)[0]);
                 }
             }
+        }
+
+        void requireNone() throws StartupException {
+            rejectUnknownFlags();
+            if (!arguments.isEmpty()) {
+                throw new StartupException("give either a backup file or --from, not both");
+            }
+        }
+
+        Path file(String command) throws StartupException {
+            rejectUnknownFlags();
             if (arguments.size() != 1) {
                 throw new StartupException(
                         "snapshot " + command + " requires exactly one argument");
@@ -142,7 +157,7 @@ public final class SnapshotCommand implements Callable<Integer> {
     }
 
     /** {@code TMPDIR} or the JVM's temporary directory; {@code fallback} if that is read-only. */
-    private static Path temporaryDirectory(Path fallback) {
+    static Path temporaryDirectory(Path fallback) {
         String variable = System.getenv().getOrDefault("TMPDIR", "");
         Path usual = Path.of(variable.isEmpty() ? System.getProperty("java.io.tmpdir") : variable);
         return Files.isWritable(usual) ? usual : fallback;
@@ -192,6 +207,7 @@ public final class SnapshotCommand implements Callable<Integer> {
                 "",
                 "Examples:",
                 "  jangada snapshot restore backup.db --data-dir new.jangada",
+                "  jangada snapshot restore --from /mnt/backups --to-time 2030-01-31T12:00:00Z",
                 "  jangada snapshot restore backup.db --name a --data-dir a.jangada \\",
                 "    --initial-cluster a=http://10.0.0.1:2380,b=http://10.0.0.2:2380 \\",
                 "    --initial-advertise-peer-urls http://10.0.0.1:2380"
@@ -200,6 +216,16 @@ public final class SnapshotCommand implements Callable<Integer> {
             mixinStandardHelpOptions = true)
     static final class RestoreCommand implements Callable<Integer> {
         @Mixin private BackupFileArgument argument = new BackupFileArgument();
+
+        @Option(
+                names = "--from",
+                paramLabel = "TARGET",
+                description =
+                        "Restore from a continuous backup instead of a file: the directory or"
+                                + " s3://BUCKET/PREFIX of --backup-to, or one timeline in it.")
+        private @Nullable String from;
+
+        @Mixin private RestorePointOptions moment = new RestorePointOptions();
 
         /** A restore prints no table, and has no database file to map into memory. */
         @Option(
@@ -283,7 +309,12 @@ public final class SnapshotCommand implements Callable<Integer> {
 
         @Override
         public Integer call() throws StartupException {
-            Path file = argument.file("restore");
+            Path file = from == null ? argument.file("restore") : null;
+            if (from != null) {
+                argument.requireNone();
+            } else if (moment.isSet()) {
+                throw new StartupException("--to-time and --to-revision need --from");
+            }
             long revisionBump = parseRevisionBump();
             if (clusterVersion < ClusterVersion.INITIAL || clusterVersion > ClusterVersion.LATEST) {
                 throw new StartupException(
@@ -305,6 +336,43 @@ public final class SnapshotCommand implements Callable<Integer> {
                         "jangada: --wal-dir has no effect: the write-ahead log is in the data"
                                 + " directory");
             }
+            FileRestore restore =
+                    backup -> restoreFile(backup, directory, members, member, revisionBump);
+            if (file != null) {
+                restore.run(file);
+            } else {
+                replay(Objects.requireNonNull(from), directory, restore);
+            }
+            return 0;
+        }
+
+        private interface FileRestore {
+            void run(Path file) throws StartupException;
+        }
+
+        /** Turns the moment into a backup file, on the disk that is known to be large. */
+        private void replay(String location, Path directory, FileRestore restore)
+                throws StartupException {
+            RestorePoint point = moment.point();
+            boolean existed = Files.exists(directory);
+            Path folder = directory.toAbsolutePath().resolve(ServerRestore.REPLAY_FOLDER);
+            try (BackupLocation backup = new BackupLocation(location);
+                    ScratchDirectory scratch = ScratchDirectory.at(folder)) {
+                Path file = scratch.resolve("continuous-backup.db");
+                backup.export(point, scratch, file);
+                restore.run(file);
+            } catch (IOException failed) {
+                throw new StartupException("cannot create data directory " + directory, failed);
+            } finally {
+                if (!existed) {
+                    directory.toFile().delete(); // It is empty only after a refusal.
+                }
+            }
+        }
+
+        private void restoreFile(
+                Path file, Path directory, InitialCluster members, String member, long revisionBump)
+                throws StartupException {
             RestoreSpaceCheck space = RestoreSpaceCheck.of(directory);
             if (revisionBump == 0) {
                 space.require(BackupFile.statedSnapshotBytes(file));
@@ -318,7 +386,6 @@ public final class SnapshotCommand implements Callable<Integer> {
                                 directory, members, member, backup, revisionBump, clusterVersion),
                         space);
             }
-            return 0;
         }
 
         private static void restore(ServerRestore restore, RestoreSpaceCheck space)

@@ -95,6 +95,20 @@ public record FlagType<T>(String placeholder, Parser<T> parser) {
                 });
     }
 
+    /** A duration that is refused outside the bounds, which are whole seconds and whole hours. */
+    static FlagType<Duration> durationInRange(Duration min, Duration max) {
+        return new FlagType<>(
+                TIME,
+                value -> {
+                    Duration given = value.duration();
+                    if (given.compareTo(min) < 0 || given.compareTo(max) > 0) {
+                        throw value.outOfRange(
+                                min.toSeconds() + "s", max.toHours() + "h", value.text());
+                    }
+                    return given;
+                });
+    }
+
     /** Whole milliseconds, moved within the bounds. Zero or less gives zero. */
     static FlagType<Duration> clampedInterval(Duration min, Duration max) {
         return new FlagType<>(

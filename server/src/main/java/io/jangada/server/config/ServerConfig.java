@@ -62,6 +62,7 @@ import java.util.TreeMap;
  *     before it gets one
  * @param compaction the auto-compaction policy, or null to keep all history
  * @param backupFormat the format of a backup whose client asks for none
+ * @param continuousBackup null if the member has no backup target
  * @param signedTokens the JWT settings, or null for simple tokens, which go through the log
  * @param tokenTtl how long an unused simple token stays valid
  * @param bcryptCost the base-2 logarithm of the number of bcrypt rounds
@@ -103,6 +104,7 @@ public record ServerConfig(
         Duration watchProgressInterval,
         AutoCompaction.@Nullable Policy compaction,
         BackupFormat backupFormat,
+        @Nullable ContinuousBackupConfig continuousBackup,
         @Nullable JwtTokens signedTokens,
         Duration tokenTtl,
         int bcryptCost,
@@ -180,6 +182,7 @@ public record ServerConfig(
                         flags.get(ServerFlags.WATCH_PROGRESS_NOTIFY_INTERVAL, warnings),
                         resources.compaction(),
                         backupFormat(flags),
+                        ContinuousBackupConfig.of(flags, directory, warnings),
                         AuthTokenFlag.read(flags, warnings),
                         Duration.ofSeconds(flags.get(ServerFlags.AUTH_TOKEN_TTL, warnings)),
                         flags.get(ServerFlags.BCRYPT_COST, warnings).intValue(),

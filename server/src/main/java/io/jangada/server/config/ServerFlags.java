@@ -6,6 +6,7 @@ import static io.jangada.server.config.FlagType.SWITCH;
 import static io.jangada.server.config.FlagType.URLS;
 import static io.jangada.server.config.FlagType.clamped;
 import static io.jangada.server.config.FlagType.clampedInterval;
+import static io.jangada.server.config.FlagType.durationInRange;
 import static io.jangada.server.config.FlagType.inRange;
 import static io.jangada.server.config.FlagType.inRangeOrDefault;
 import static io.jangada.server.config.FlagType.interval;
@@ -47,6 +48,7 @@ public final class ServerFlags {
     private static final Group MEMBER = new Group("Member");
     private static final Group CLUSTER = new Group("Cluster");
     private static final Group LIMITS = new Group("Storage and limits");
+    private static final Group BACKUP = new Group("Continuous backup");
     private static final Group HTTP = new Group("HTTP");
     private static final Group AUTH = new Group("Authentication");
     private static final Group TLS = new Group("Client TLS");
@@ -55,7 +57,7 @@ public final class ServerFlags {
 
     /** The sections of the help, in order. */
     public static final List<Group> GROUPS =
-            List.of(MEMBER, CLUSTER, LIMITS, HTTP, AUTH, TLS, PEER_TLS, MONITORING);
+            List.of(MEMBER, CLUSTER, LIMITS, BACKUP, HTTP, AUTH, TLS, PEER_TLS, MONITORING);
 
     public static final Flag<String> CONFIG_FILE =
             MEMBER.flag("config-file", FILE)
@@ -274,6 +276,32 @@ public final class ServerFlags {
                             "File format of the backups that \"snapshot save\" receives. auto means"
                                 + " jangada below cluster version 2, and etcd from then on. Not in"
                                 + " etcd.");
+    public static final Flag<String> BACKUP_TO =
+            BACKUP.flag("backup-to", text("DIR|s3://BUCKET/PREFIX"))
+                    .help(
+                            "Keep a full backup and the changes since in this place. Give every"
+                                    + " member the same one. Not in etcd.");
+    public static final Flag<Duration> BACKUP_RETENTION =
+            BACKUP.flag(
+                            "backup-retention",
+                            durationInRange(Duration.ofSeconds(1), Duration.ofDays(36_500)),
+                            "168h")
+                    .help(
+                            "How far back every moment stays restorable. Older files are deleted."
+                                    + " Not in etcd.");
+    public static final Flag<Duration> BACKUP_FULL_INTERVAL =
+            BACKUP.flag(
+                            "backup-full-interval",
+                            durationInRange(Duration.ofSeconds(1), INTERVAL_MAX),
+                            "24h")
+                    .help(
+                            "Time between full backups. A restore replays the changes since the"
+                                    + " last one. Not in etcd.");
+    public static final Flag<Long> BACKUP_SPOOL_BYTES =
+            BACKUP.flag("backup-spool-bytes", inRange("BYTES", 1 << 20, 64L << 30), 256 << 20)
+                    .help(
+                            "Disk space on each member for the newest changes, which bridge an"
+                                    + " outage of the target. Not in etcd.");
     public static final Flag<List<MemberUrl>> LISTEN_CLIENT_HTTP_URLS =
             HTTP.flag("listen-client-http-urls", LISTEN_URLS)
                     .help(

@@ -322,6 +322,7 @@ public final class DirectoryLayout {
         boolean isStoreRemovable = store.exists() || store.isPlainDirectory();
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.map(entry -> String.valueOf(entry.getFileName()))
+                    .filter(name -> !name.equals(ServerRestore.REPLAY_FOLDER))
                     .allMatch(name ->
                             wasDataDirectory
                                     && (OUTER_FILES.contains(name)

@@ -48,6 +48,9 @@ public record ServerRestore(
         long revisionBump,
         int clusterVersion)
         implements BackupRestorer.Target<StartupException> {
+    /** The temporary files of a restore from a continuous backup, in the data directory. */
+    public static final String REPLAY_FOLDER = "replay.tmp";
+
     private static final int DIGEST_BYTES = 8;
 
     /** Restores the backup, and reports the number of bytes read so far to {@code onProgress}. */

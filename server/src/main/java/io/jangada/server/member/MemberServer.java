@@ -14,6 +14,7 @@ import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Status;
+import io.jangada.server.archive.ChangeSpool;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
@@ -69,6 +70,7 @@ public final class MemberServer implements AutoCloseable {
     private final Node<Result> node;
     private final Replica replica;
     private final MemberServices services;
+    private final @Nullable ChangeSpool spool;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -95,6 +97,7 @@ public final class MemberServer implements AutoCloseable {
                         attributes,
                         host.storage(),
                         host.environment().clock());
+        spool = state.spool;
         HeartbeatMonitor timed = new HeartbeatMonitor(transport, nodeConfig.core().heartbeat());
         Stop removalMarker = new RemovalMarker(config.dataDir(), host.record(), stop);
         StartSummary.log(config, budget, host.storage(), state.quota.ownBytes());
@@ -247,6 +250,9 @@ public final class MemberServer implements AutoCloseable {
             writeCheckpoint();
             store.prepareClose();
         } finally {
+            if (spool != null) {
+                spool.close();
+            }
             store.close();
             LOG.log(Level.INFO, "stopped");
             closed.countDown();

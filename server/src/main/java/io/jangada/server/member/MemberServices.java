@@ -19,6 +19,7 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
 import io.jangada.node.Stop;
 import io.jangada.server.admission.AdmissionController;
+import io.jangada.server.archive.BackupStatus;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.console.ClusterStateReader;
@@ -50,6 +51,7 @@ import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.memory.StateMemory;
 import io.jangada.server.metrics.DurationHistogram;
+import io.jangada.server.monitor.BackupMetrics;
 import io.jangada.server.monitor.CertificateMetrics;
 import io.jangada.server.monitor.HealthEndpoints;
 import io.jangada.server.monitor.HeartbeatMonitor;
@@ -58,6 +60,8 @@ import io.jangada.server.monitor.MemoryMetrics;
 import io.jangada.server.monitor.PeerMetrics;
 import io.jangada.server.monitor.StoreMetrics;
 import io.jangada.transport.GrpcTransport;
+
+import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -83,6 +87,7 @@ final class MemberServices implements AutoCloseable {
     private final LeaseRenewalBatcher leaseRenewals;
     private final Services services;
     private final ClientFrontend frontend;
+    private final @Nullable ContinuousBackup backup;
     private volatile boolean ready;
     private volatile boolean stopping;
 
@@ -111,6 +116,7 @@ final class MemberServices implements AutoCloseable {
         PeerReports peerReports = new PeerReports(replica, transport::ask, state.clock::now);
         transport.setRequestHandler(peerReports.answerBefore(leaseRenewals::handlePeerRequest));
         services = services(config, host, timeout);
+        backup = ContinuousBackup.of(config, host, state, replica);
         DurationHistogram walWriteLatency = measureWalWrites(replica.node());
         AdmissionController admission = new AdmissionController(replica.readiness()::isOverloaded);
         PeerMetrics peers = new PeerMetrics(replica.self(), transport, heartbeats);
@@ -130,6 +136,7 @@ final class MemberServices implements AutoCloseable {
                                     state.store.database()::auth));
         } catch (StartupException refused) {
             stopBackgroundWork();
+            stopBackup();
             throw refused;
         }
         housekeeping.onListening(
@@ -208,7 +215,12 @@ final class MemberServices implements AutoCloseable {
                                                 replica.node().metrics().bufferedBytes()
                                                         + peers.queuedBytes())
                                 ::write,
+                        new BackupMetrics(this::backupStatus)::write,
                         services.callCounter()::write));
+    }
+
+    private @Nullable BackupStatus backupStatus() {
+        return backup == null ? null : backup.status();
     }
 
     private static DurationHistogram measureWalWrites(Node<?> node) {
@@ -302,5 +314,12 @@ final class MemberServices implements AutoCloseable {
     public void close() {
         stopBackgroundWork();
         frontend.close();
+        stopBackup();
+    }
+
+    private void stopBackup() {
+        if (backup != null) {
+            backup.close();
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.jangada.server.member;
 
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.consistency.ConsistencyChecker;
+import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Guard;
 import io.jangada.node.Clock;
@@ -9,6 +10,8 @@ import io.jangada.node.Node;
 import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.ServerId;
+import io.jangada.server.archive.ChangeSpool;
+import io.jangada.server.config.ContinuousBackupConfig;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.console.ClusterEventHistory;
 import io.jangada.server.datadir.CorruptAlarmFile;
@@ -27,12 +30,18 @@ import io.jangada.server.etcd.state.WriteBudgets;
 import io.jangada.server.etcd.watch.WatchDispatcher;
 import io.jangada.server.memory.MemoryAccount;
 
+import org.jspecify.annotations.Nullable;
+
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.function.BiPredicate;
 
 /** The state machine of a member and everything that it feeds. It exists before the node starts. */
 final class MemberState {
+    private static final String SPOOL_FOLDER = "backup-spool";
+
     final StoreDirectory store;
     private final StoreSelector active;
     final MemberHeap heap;
@@ -51,6 +60,9 @@ final class MemberState {
     final Clock clock;
     private final long clusterId;
     final CorruptAlarmFile alarmFile;
+
+    /** Null without a continuous backup. */
+    final @Nullable ChangeSpool spool;
 
     /** An event of the state machine, whose listener can exist only once the node runs. */
     static final class Signal {
@@ -101,6 +113,7 @@ final class MemberState {
         checker =
                 new ConsistencyChecker(
                         self, config.consistencyChecks(), alarmFile.read(), clock.now());
+        spool = openSpool(config, database);
         machine =
                 new ServerStateMachine(
                         database,
@@ -117,11 +130,28 @@ final class MemberState {
                             watches.onBatchApplied();
                             applied.fire();
                         },
-                        events);
+                        spool == null
+                                ? List.of(events)
+                                : List.of(events, new ChangeRecorder(database, spool)));
         machine.beforeRestoreIntoMemory(heap.legacy()::beforeRestore);
         timeline = new ClusterEventHistory(self, InstantSource.system());
         machine.setSnapshotListener(timeline);
         machine.readWatchPinFrom(watches::pinnedRevision);
+    }
+
+    private @Nullable ChangeSpool openSpool(ServerConfig config, DurableDatabase database) {
+        Path directory = config.dataDir().resolve(DataDirectory.MEMBER).resolve(SPOOL_FOLDER);
+        ContinuousBackupConfig backup = config.continuousBackup();
+        if (backup == null) {
+            ChangeSpool.delete(directory);
+            return null;
+        }
+        return new ChangeSpool(
+                directory,
+                clusterId,
+                backup.spoolBytesMax(),
+                database.position().index(),
+                InstantSource.system());
     }
 
     /** Connects the state to the node that applies commands to it. */

@@ -242,6 +242,11 @@ public final class Host<E extends Exception> implements Closeable {
         return Objects.requireNonNull(storage);
     }
 
+    /** The random id of a peer's data directory, or 0 if this member has not seen it. */
+    public long incarnationOf(ServerId peer) {
+        return Objects.requireNonNull(incarnations).known(peer);
+    }
+
     public BootGuard bootGuard() {
         return Objects.requireNonNull(bootGuard);
     }

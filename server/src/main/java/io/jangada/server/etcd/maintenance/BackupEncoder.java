@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * @param reportsNoSpace whether the member reports the NOSPACE alarm. The store's own flag outlasts
  *     a restart with a larger quota, until the next write.
  */
-record BackupEncoder(
+public record BackupEncoder(
         long clusterId, long memberId, IntSupplier clusterVersion, BooleanSupplier reportsNoSpace) {
 
     /**
@@ -31,9 +31,9 @@ record BackupEncoder(
      *
      * @param format never {@link BackupFormat#AUTO}
      */
-    record EncodedBackup(BackupFormat format, Supplier<BackupStream> streams) {}
+    public record EncodedBackup(BackupFormat format, Supplier<BackupStream> streams) {}
 
-    static BackupEncoder of(Replica replica) {
+    public static BackupEncoder of(Replica replica) {
         return new BackupEncoder(
                 replica.clusterId(),
                 replica.self().value(),
@@ -48,7 +48,7 @@ record BackupEncoder(
      * @param onProgress runs often meanwhile, and may throw to give up
      * @throws io.grpc.StatusRuntimeException if the chosen format cannot hold the store
      */
-    EncodedBackup encode(
+    public EncodedBackup encode(
             BackupFormat choice, long index, StoreImage snapshot, Runnable onProgress) {
         // Read after the snapshot was taken, so it is no lower than the snapshot's format needs.
         int version = clusterVersion.getAsInt();

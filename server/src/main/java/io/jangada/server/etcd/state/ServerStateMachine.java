@@ -43,7 +43,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private final ConsistencyChecker checker;
     private final Runnable onCheckerWork;
     private final Runnable onBatchApplied;
-    private final ApplyListener listener;
+    private final List<ApplyListener> listeners;
     private volatile Runnable beforeRestoreIntoMemory = () -> {};
     private volatile LongSupplier revisionPinnedByWatches = () -> Long.MAX_VALUE;
     private volatile SnapshotListener snapshotListener = new SnapshotListener() {};
@@ -52,7 +52,13 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     public interface ApplyListener {
         default void commandApplied(long index, Bytes command, Result result) {}
 
+        /** The store on disk is about to commit the entries up to {@code index}. */
+        default void committing(long index) {}
+
         default void batchApplied(long index) {}
+
+        /** A snapshot has replaced the store. */
+        default void storeRestored() {}
 
         /** A member announced a name that differs from the one known so far. */
         default void memberNamed(long index, ServerId member, String name) {}
@@ -100,10 +106,10 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             ConsistencyChecker checker,
             Runnable onCheckerWork,
             Runnable onBatchApplied,
-            ApplyListener listener) {
+            List<ApplyListener> listeners) {
         this.checker = checker;
         this.onCheckerWork = onCheckerWork;
-        this.listener = listener;
+        this.listeners = List.copyOf(listeners);
         this.database = database;
         this.active = active;
         this.budgets = budgets;
@@ -150,6 +156,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     @Override
     public void commit(Position position) {
+        listeners.forEach(listener -> listener.committing(position.index()));
         database.commit(position);
     }
 
@@ -259,7 +266,9 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             Result result = database.apply(index, command, budget);
             tokens.dropInvalidated();
             counters.recordApply(Commands.name(command), result, System.nanoTime() - startNanos);
-            listener.commandApplied(index, command, result);
+            for (ApplyListener listener : listeners) {
+                listener.commandApplied(index, command, result);
+            }
             return result;
         }
         return EMPTY_RESULT;
@@ -270,7 +279,8 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         attributes.publish(update);
         storeAttributes();
         if (!attributes.name(update.member()).equals(before)) {
-            listener.memberNamed(index, update.member(), update.name());
+            listeners.forEach(
+                    listener -> listener.memberNamed(index, update.member(), update.name()));
         }
     }
 
@@ -286,7 +296,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         measureUsers();
         chargeState.run();
         onBatchApplied.run();
-        listener.batchApplied(index);
+        listeners.forEach(listener -> listener.batchApplied(index));
     }
 
     @Override
@@ -447,6 +457,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             @Override
             public void end() {
                 whole.end();
+                listeners.forEach(ApplyListener::storeRestored);
                 checker.restored();
                 onCheckerWork.run();
                 counters.snapshotLoad().end();

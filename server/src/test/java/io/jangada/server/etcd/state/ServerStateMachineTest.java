@@ -53,7 +53,7 @@ final class ServerStateMachineTest {
                 new ConsistencyChecker(new ServerId(1), CHECK_AT_START, alarmIndex, 0),
                 () -> {},
                 () -> {},
-                new ServerStateMachine.ApplyListener() {});
+                List.of());
     }
 
     @ParameterizedTest

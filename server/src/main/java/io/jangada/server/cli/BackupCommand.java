@@ -1,0 +1,149 @@
+package io.jangada.server.cli;
+
+import io.jangada.embedded.internal.offline.BackupRestorer;
+import io.jangada.server.archive.RestorePoint;
+import io.jangada.server.archive.Timeline;
+import io.jangada.server.archive.TimelineReport;
+import io.jangada.server.config.StartupException;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+
+/** {@code jangada backup list|verify|export}: the tools for a continuous backup. */
+@Command(
+        name = "backup",
+        description = {
+            "Inspects what \"server --backup-to\" has written. It needs no running cluster.",
+            "\"snapshot restore --from\" restores a cluster from it."
+        },
+        subcommands = {
+            BackupCommand.ListCommand.class,
+            BackupCommand.CheckCommand.class,
+            BackupCommand.ExportCommand.class
+        },
+        mixinStandardHelpOptions = true)
+@SuppressWarnings("SystemOut")
+public final class BackupCommand implements Callable<Integer> {
+    @Override
+    public Integer call() throws StartupException {
+        throw new StartupException("backup needs a subcommand: list, verify or export");
+    }
+
+    /** The flag of all subcommands. */
+    static final class From {
+        @Option(
+                names = "--from",
+                paramLabel = "TARGET",
+                required = true,
+                description =
+                        "The directory or s3://BUCKET/PREFIX of --backup-to, or one timeline in"
+                                + " it.")
+        private String location = "";
+
+        BackupLocation open() throws StartupException {
+            return new BackupLocation(location);
+        }
+    }
+
+    private interface Reporter {
+        TimelineReport report(Timeline timeline) throws IOException;
+    }
+
+    /** Returns whether no timeline has a defect. */
+    private static boolean printReports(From from, Reporter reporter) throws StartupException {
+        boolean intact = true;
+        try (BackupLocation location = from.open()) {
+            for (Timeline timeline : location.timelines()) {
+                try {
+                    intact &= print(timeline, reporter.report(timeline));
+                } catch (IOException failed) {
+                    throw new StartupException("cannot read " + timeline, failed);
+                }
+            }
+        }
+        return intact;
+    }
+
+    private static boolean print(Timeline timeline, TimelineReport report) {
+        System.out.printf(
+                "%s (full backups: %d, files of changes: %d)%n",
+                timeline, report.fullBackups(), report.changeFiles());
+        for (TimelineReport.Span span : report.spans()) {
+            System.out.printf("  restorable from %s to %s%n", span.first(), span.last());
+        }
+        report.defects().forEach(defect -> System.out.println("  " + defect));
+        return report.defects().isEmpty();
+    }
+
+    /** {@code jangada backup list}. */
+    @Command(
+            name = "list",
+            description = "Prints the moments that can be restored, and the gaps between them.",
+            mixinStandardHelpOptions = true)
+    static final class ListCommand implements Callable<Integer> {
+        @Mixin private From from = new From();
+
+        @Override
+        public Integer call() throws StartupException {
+            printReports(from, TimelineReport::list);
+            return 0;
+        }
+    }
+
+    /** {@code jangada backup verify}. */
+    @Command(
+            name = "verify",
+            description = {
+                "Reads every file, and prints the moments that can be restored. Exits with 1 if"
+                        + " there is a gap or a damaged file.",
+                "TMPDIR needs room for one full backup."
+            },
+            mixinStandardHelpOptions = true)
+    static final class CheckCommand implements Callable<Integer> {
+        @Mixin private From from = new From();
+
+        @Override
+        public Integer call() throws StartupException, IOException {
+            try (ScratchDirectory scratch =
+                    ScratchDirectory.in(SnapshotCommand.temporaryDirectory(Path.of(".")))) {
+                Path file = scratch.resolve("full.db");
+                return printReports(from, timeline -> TimelineReport.verify(timeline, file))
+                        ? 0
+                        : 1;
+            }
+        }
+    }
+
+    /** {@code jangada backup export FILE}. */
+    @Command(
+            name = "export",
+            description = "Writes one moment as an ordinary backup file.",
+            sortOptions = false,
+            mixinStandardHelpOptions = true)
+    static final class ExportCommand implements Callable<Integer> {
+        @Mixin private From from = new From();
+        @Mixin private RestorePointOptions moment = new RestorePointOptions();
+
+        @Parameters(
+                paramLabel = "FILE",
+                description = "File to write. Its disk needs room for twice the store.")
+        private Path file = Path.of("");
+
+        @Override
+        public Integer call() throws StartupException, IOException {
+            RestorePoint point = moment.point();
+            Path folder = BackupRestorer.nearestExisting(file.toAbsolutePath().resolveSibling("."));
+            try (BackupLocation location = from.open();
+                    ScratchDirectory scratch = ScratchDirectory.in(folder)) {
+                location.export(point, scratch, file);
+            }
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.jangada.server.member;
+
+import io.jangada.embedded.internal.host.Host;
+import io.jangada.node.Part;
+import io.jangada.server.archive.BackupStatus;
+import io.jangada.server.archive.BackupTargets;
+import io.jangada.server.archive.BackupUploader;
+import io.jangada.server.archive.ChangeSpool;
+import io.jangada.server.config.ContinuousBackupConfig;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.datadir.ServerDirectory;
+import io.jangada.server.etcd.state.BackupPolicy;
+import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.schedule.Scheduler;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * Runs the parts of the continuous backup. They have a scheduler of their own, because they stop
+ * after the last client, and so later than the {@link Housekeeping}.
+ */
+final class ContinuousBackup implements AutoCloseable {
+    private final Scheduler scheduler = new Scheduler();
+    private final BackupUploader uploader;
+
+    /** Starts the backup, or returns null if the member has no target. */
+    static @Nullable ContinuousBackup of(
+            ServerConfig config, Host<?> host, MemberState state, Replica replica) {
+        ContinuousBackupConfig backup = config.continuousBackup();
+        if (backup == null || state.spool == null) {
+            return null;
+        }
+        Path dataDir = config.dataDir();
+        Path storeDir = dataDir.resolve(ServerDirectory.STORE);
+        Supplier<BackupPolicy> policy =
+                () ->
+                        replica.activeStore()
+                                .strategy()
+                                .backupPolicy(replica::store, dataDir, storeDir);
+        return new ContinuousBackup(
+                backup,
+                dataDir,
+                state.spool,
+                new ReplicaBackupSource(host, state, replica, policy));
+    }
+
+    private ContinuousBackup(
+            ContinuousBackupConfig config,
+            Path dataDir,
+            ChangeSpool spool,
+            ReplicaBackupSource source) {
+        uploader =
+                new BackupUploader(
+                        BackupTargets.open(config.target(), dataDir),
+                        source,
+                        spool,
+                        config.schedule(),
+                        new BackupUploader.Environment(
+                                source.clock(),
+                                InstantSource.system(),
+                                new SecureRandom()::nextInt,
+                                newJobExecutor()));
+        Scheduler.Slot limitSlot = scheduler.newBlockingSlot("limiting a full backup");
+        limitSlot.start(source.snapshotLimit(limitSlot::wake));
+        scheduler.newBlockingSlot("the continuous backup").start(uploader);
+    }
+
+    private Executor newJobExecutor() {
+        Queue<Runnable> jobs = new ConcurrentLinkedQueue<>();
+        Scheduler.Slot slot = scheduler.newBlockingSlot("a job of the continuous backup");
+        Part runner =
+                () -> {
+                    Runnable job = jobs.poll();
+                    if (job != null) {
+                        job.run();
+                    }
+                    return job != null;
+                };
+        slot.start(runner);
+        return job -> {
+            jobs.add(job);
+            slot.wake();
+        };
+    }
+
+    BackupStatus status() {
+        return uploader.status();
+    }
+
+    /** Waits a few seconds for the upload of the last changes. */
+    @Override
+    public void close() {
+        scheduler.close();
+    }
+}

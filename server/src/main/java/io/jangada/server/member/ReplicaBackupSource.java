@@ -1,0 +1,223 @@
+package io.jangada.server.member;
+
+import io.jangada.embedded.internal.host.Host;
+import io.jangada.node.Clock;
+import io.jangada.node.ImageOutcome;
+import io.jangada.node.Part;
+import io.jangada.node.ReadOutcome;
+import io.jangada.raft.Bytes;
+import io.jangada.server.archive.BackupSource;
+import io.jangada.server.backup.BackupFormat;
+import io.jangada.server.backup.BackupStream;
+import io.jangada.server.etcd.maintenance.BackupEncoder;
+import io.jangada.server.etcd.state.BackupPolicy;
+import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.etcd.state.ServerStateMachine.ServerSnapshot;
+import io.jangada.server.memory.ClientMemory;
+import io.jangada.server.memory.MemoryKind;
+import io.jangada.server.memory.Reservation;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Gives the continuous backup what it needs of a running member. */
+final class ReplicaBackupSource implements BackupSource {
+    private static final long LIMIT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final Host<?> host;
+    private final MemberState state;
+    private final Replica replica;
+    private final Supplier<BackupPolicy> policy;
+    private final ClientMemory memory;
+    private volatile Runnable onSnapshotTaken = () -> {};
+    private volatile @Nullable OpenSnapshot open;
+
+    ReplicaBackupSource(
+            Host<?> host, MemberState state, Replica replica, Supplier<BackupPolicy> policy) {
+        this.host = host;
+        this.state = state;
+        this.replica = replica;
+        this.policy = policy;
+        this.memory = state.memory.newClient();
+    }
+
+    Clock clock() {
+        return state.clock;
+    }
+
+    /**
+     * Returns a part that closes a snapshot which keeps too much compacted history. The thread that
+     * writes the snapshot cannot, since it may be stuck in the target.
+     */
+    Part snapshotLimit(Runnable wake) {
+        onSnapshotTaken = wake;
+        return new Part() {
+            @Override
+            public boolean turn() {
+                OpenSnapshot snapshot = open;
+                if (snapshot != null && snapshot.isOverLimit()) {
+                    snapshot.abort(policy.get().reason());
+                }
+                return false;
+            }
+
+            @Override
+            public long patience(long usual) {
+                OpenSnapshot snapshot = open;
+                return snapshot == null || snapshot.abortReason != null
+                        ? usual
+                        : Math.min(usual, LIMIT_CHECK_NANOS);
+            }
+        };
+    }
+
+    @Override
+    public long clusterId() {
+        return replica.clusterId();
+    }
+
+    @Override
+    public long incarnation() {
+        return host.storage().identity().incarnation();
+    }
+
+    @Override
+    public boolean isMemberIncarnation(long incarnation) {
+        return incarnation == incarnation()
+                || replica.node().members().all().stream()
+                        .anyMatch(peer -> host.incarnationOf(peer) == incarnation);
+    }
+
+    @Override
+    public boolean isLeader() {
+        return replica.self().equals(replica.leader());
+    }
+
+    @Override
+    public boolean knowsLeader() {
+        return replica.leader() != null;
+    }
+
+    @Override
+    public void awaitCommitted() throws IOException {
+        if (replica.node().read().join() instanceof ReadOutcome.Refused refused) {
+            throw new IOException("this member cannot confirm that it is current: " + refused);
+        }
+    }
+
+    @Override
+    public Snapshot takeSnapshot() throws IOException {
+        awaitCommitted();
+        if (!state.store.database().isDurable()) {
+            throw new IOException("the store is not on disk yet, which needs cluster version 2");
+        }
+        if (replica.isCorrupt()) {
+            throw new IOException("this member has the CORRUPT alarm");
+        }
+        ImageOutcome outcome = replica.node().snapshot().join();
+        if (!(outcome instanceof ImageOutcome.Taken(long index, ServerSnapshot taken))) {
+            throw new IOException("this member cannot take a snapshot: " + outcome);
+        }
+        OpenSnapshot snapshot = new OpenSnapshot(index, taken);
+        open = snapshot;
+        onSnapshotTaken.run();
+        return snapshot;
+    }
+
+    @Override
+    public Charge charge(long bytes) {
+        Reservation reservation = memory.newReservation(MemoryKind.RESPONSES);
+        reservation.forceResize(bytes);
+        return reservation::close;
+    }
+
+    /** The lock is held while the store is read, and not while the target is written. */
+    private final class OpenSnapshot implements Snapshot {
+        private final long index;
+        private final long revision;
+        private volatile @Nullable String abortReason;
+
+        // These hold on to the store, and are null once it is released.
+        private volatile @Nullable BooleanSupplier overLimit = policy.get().track();
+        private @Nullable ServerSnapshot taken;
+        private @Nullable BackupStream stream;
+
+        OpenSnapshot(long index, ServerSnapshot taken) {
+            this.index = index;
+            this.revision = taken.store().revision();
+            this.taken = taken;
+        }
+
+        @Override
+        public long index() {
+            return index;
+        }
+
+        @Override
+        public long revision() {
+            return revision;
+        }
+
+        boolean isOverLimit() {
+            BooleanSupplier check = overLimit;
+            return check != null && check.getAsBoolean();
+        }
+
+        @Override
+        public synchronized long measure() {
+            requireOpen();
+            stream =
+                    BackupEncoder.of(replica)
+                            .encode(
+                                    BackupFormat.JANGADA,
+                                    index,
+                                    Objects.requireNonNull(taken).store(),
+                                    this::requireOpen)
+                            .streams()
+                            .get();
+            return stream.remainingBytes() + BackupStream.HASH_BYTES;
+        }
+
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+            for (Bytes blob = next(); blob != null; blob = next()) {
+                out.write(blob.toArray());
+            }
+        }
+
+        private synchronized @Nullable Bytes next() {
+            requireOpen();
+            return Objects.requireNonNull(stream).next();
+        }
+
+        private void requireOpen() {
+            if (abortReason != null) {
+                throw new CancellationException(abortReason);
+            }
+        }
+
+        void abort(String reason) {
+            abortReason = Objects.requireNonNullElse(abortReason, reason);
+            synchronized (this) {
+                if (taken != null) {
+                    taken.close();
+                }
+                taken = null;
+                stream = null;
+                overLimit = null;
+            }
+        }
+
+        @Override
+        public void close() {
+            abort("this member no longer leads");
+        }
+    }
+}

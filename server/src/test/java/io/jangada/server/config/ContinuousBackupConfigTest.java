@@ -1,0 +1,52 @@
+package io.jangada.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.server.archive.BackupUploader.Schedule;
+import io.jangada.server.datadir.ConfigLoader;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+final class ContinuousBackupConfigTest {
+    private static ServerConfig load(String... flags) throws StartupException {
+        return ConfigLoader.load(Flags.read(List.of(flags), Map.of()));
+    }
+
+    @Test
+    void isOffUntilATargetIsSet() throws StartupException {
+        assertThat(load().continuousBackup()).isNull();
+        assertThat(
+                        load(
+                                        "--backup-to=/mnt/b",
+                                        "--backup-retention=48h",
+                                        "--backup-full-interval=90m",
+                                        "--backup-spool-bytes=2000000")
+                                .continuousBackup())
+                .isEqualTo(
+                        new ContinuousBackupConfig(
+                                "/mnt/b",
+                                new Schedule(Duration.ofMinutes(90), Duration.ofDays(2)),
+                                2_000_000));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--backup-to=gs://bucket, neither a directory nor s3",
+        "--backup-to=default.jangada/backup, inside the data directory",
+        "--backup-retention=0s, backup-retention",
+        "--backup-full-interval=-1h, backup-full-interval",
+        "--backup-spool-bytes=1, backup-spool-bytes"
+    })
+    void refusesBadSettings(String flag, String cause) {
+        assertThatThrownBy(() -> load(flag))
+                .isInstanceOf(StartupException.class)
+                .hasMessageContaining(cause);
+    }
+}
