@@ -38,6 +38,7 @@ public final class BackupUploader implements Part, AutoCloseable {
 
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long FULL_BACKOFF_MAX_NANOS = TimeUnit.MINUTES.toNanos(5);
 
@@ -78,6 +79,7 @@ public final class BackupUploader implements Part, AutoCloseable {
     private @Nullable String retentionError;
     private long failures;
     private long gaps;
+    private long loggedNanos;
     private long leaderSeenNanos;
     private long nextUploadNanos;
     private long nextReviewNanos;
@@ -313,12 +315,14 @@ public final class BackupUploader implements Part, AutoCloseable {
                 "stored a full backup of " + full.moment() + " in " + writer.timeline());
     }
 
-    /** Logs the beginning and the end of a series of failures, and returns {@code error}. */
+    /** Logs a series of failures once a minute and at its end, and returns {@code error}. */
     private @Nullable String report(@Nullable String previous, @Nullable String error) {
         if (error != null) {
             failures++;
         }
-        if (previous == null && error != null) {
+        long now = environment.clock().now();
+        if (error != null && (previous == null || now - loggedNanos >= LOG_INTERVAL_NANOS)) {
+            loggedNanos = now;
             LOG.log(Level.WARNING, "continuous backup to " + target + ": " + error + "; retrying");
         } else if (previous != null && error == null) {
             LOG.log(Level.INFO, "continuous backup to " + target + " works again");

@@ -21,6 +21,7 @@ import java.time.InstantSource;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -33,7 +34,11 @@ final class ContinuousBackup implements AutoCloseable {
 
     /** Starts the backup, or returns null if the member has no target. */
     static @Nullable ContinuousBackup of(
-            ServerConfig config, Host<?> host, MemberState state, Replica replica) {
+            ServerConfig config,
+            Host<?> host,
+            MemberState state,
+            Replica replica,
+            BooleanSupplier hasBeenReady) {
         ContinuousBackupConfig backup = config.continuousBackup();
         if (backup == null || state.spool == null) {
             return null;
@@ -49,7 +54,7 @@ final class ContinuousBackup implements AutoCloseable {
                 backup,
                 dataDir,
                 state.spool,
-                new ReplicaBackupSource(host, state, replica, policy));
+                new ReplicaBackupSource(host, state, replica, policy, hasBeenReady));
     }
 
     private ContinuousBackup(

@@ -116,7 +116,7 @@ final class MemberServices implements AutoCloseable {
         PeerReports peerReports = new PeerReports(replica, transport::ask, state.clock::now);
         transport.setRequestHandler(peerReports.answerBefore(leaseRenewals::handlePeerRequest));
         services = services(config, host, timeout);
-        backup = ContinuousBackup.of(config, host, state, replica);
+        backup = ContinuousBackup.of(config, host, state, replica, () -> ready);
         DurationHistogram walWriteLatency = measureWalWrites(replica.node());
         AdmissionController admission = new AdmissionController(replica.readiness()::isOverloaded);
         PeerMetrics peers = new PeerMetrics(replica.self(), transport, heartbeats);

@@ -59,6 +59,7 @@ final class MemberState {
     final Signal applied = new Signal();
     final Clock clock;
     private final long clusterId;
+    final long incarnation;
     final CorruptAlarmFile alarmFile;
 
     /** Null without a continuous backup. */
@@ -91,6 +92,7 @@ final class MemberState {
         this.attributes = attributes;
         this.clock = clock;
         this.clusterId = storage.identity().clusterId();
+        this.incarnation = storage.identity().incarnation();
         ServerId self = storage.identity().memberId();
         DurableDatabase database = store.database();
         active = new StoreSelector(database::store, heap.legacy()::largestBytes);

@@ -35,12 +35,18 @@ final class ReplicaBackupSource implements BackupSource {
     private final MemberState state;
     private final Replica replica;
     private final Supplier<BackupPolicy> policy;
+    private final BooleanSupplier hasBeenReady;
     private final ClientMemory memory;
     private volatile Runnable onSnapshotTaken = () -> {};
     private volatile @Nullable OpenSnapshot open;
 
     ReplicaBackupSource(
-            Host<?> host, MemberState state, Replica replica, Supplier<BackupPolicy> policy) {
+            Host<?> host,
+            MemberState state,
+            Replica replica,
+            Supplier<BackupPolicy> policy,
+            BooleanSupplier hasBeenReady) {
+        this.hasBeenReady = hasBeenReady;
         this.host = host;
         this.state = state;
         this.replica = replica;
@@ -85,7 +91,7 @@ final class ReplicaBackupSource implements BackupSource {
 
     @Override
     public long incarnation() {
-        return host.storage().identity().incarnation();
+        return state.incarnation;
     }
 
     @Override
@@ -95,9 +101,10 @@ final class ReplicaBackupSource implements BackupSource {
                         .anyMatch(peer -> host.incarnationOf(peer) == incarnation);
     }
 
+    /** The first leader of a cluster moves its store to disk before it is ready. */
     @Override
     public boolean isLeader() {
-        return replica.self().equals(replica.leader());
+        return hasBeenReady.getAsBoolean() && replica.self().equals(replica.leader());
     }
 
     @Override
