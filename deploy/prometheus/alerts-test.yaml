@@ -334,3 +334,51 @@ tests:
             exp_annotations:
               summary: The server certificate CN=a of member a expires within two weeks.
               runbook: docs/monitoring.md#alerts
+
+  - interval: 1m
+    input_series:
+      - series: jangada_backup_lag_seconds{job="jangada", instance="a"}
+        values: 4x5 60+60x30
+      - series: jangada_backup_lag_seconds{job="jangada", instance="b"}
+        values: 0x40
+    alert_rule_test:
+      - {alertname: JangadaBackupBehind, eval_time: 7m, exp_alerts: []}
+      - alertname: JangadaBackupBehind
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada}
+            exp_annotations:
+              summary: The continuous backup of jangada is behind or failing.
+              runbook: docs/continuous-backup.md#when-the-target-fails
+
+  - interval: 1m
+    input_series:
+      - series: jangada_backup_failing{job="jangada", instance="a"}
+        values: 0x5 1x30
+      - series: jangada_backup_failing{job="jangada", instance="b"}
+        values: 0x40
+    alert_rule_test:
+      - {alertname: JangadaBackupBehind, eval_time: 7m, exp_alerts: []}
+      - alertname: JangadaBackupBehind
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada}
+            exp_annotations:
+              summary: The continuous backup of jangada is behind or failing.
+              runbook: docs/continuous-backup.md#when-the-target-fails
+
+  - interval: 1m
+    input_series:
+      - series: jangada_backup_uploading{job="jangada", instance="a"}
+        values: 1x5 0x30
+      - series: jangada_backup_uploading{job="jangada", instance="b"}
+        values: 0x40
+    alert_rule_test:
+      - {alertname: JangadaBackupBehind, eval_time: 7m, exp_alerts: []}
+      - alertname: JangadaBackupBehind
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada}
+            exp_annotations:
+              summary: The continuous backup of jangada is behind or failing.
+              runbook: docs/continuous-backup.md#when-the-target-fails

@@ -179,3 +179,16 @@ groups:
         annotations:
           summary: The {{ $labels.use }} certificate {{ $labels.subject }} of member {{ $labels.instance }} expires within two weeks.
           runbook: docs/monitoring.md#alerts
+
+      # Only the member that uploads reports a lag or a failure, and that member changes.
+      - alert: JangadaBackupBehind
+        expr: >-
+          max by (job) (jangada_backup_lag_seconds{job=~".*jangada.*"}) > 30
+          or max by (job) (jangada_backup_failing{job=~".*jangada.*"}) == 1
+          or max by (job) (jangada_backup_uploading{job=~".*jangada.*"}) == 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: The continuous backup of {{ $labels.job }} is behind or failing.
+          runbook: docs/continuous-backup.md#when-the-target-fails

@@ -49,6 +49,7 @@ import java.util.Set;
             "  tls                100 writers over mutual TLS",
             "  five-members       100 writers on five members",
             "  large-values       10 writers of 64 KiB values",
+            "  backup             100 writers with a continuous backup, beside none",
             "",
             "Examples:",
             "  jangada bench targets --results all.json --chart all.svg",

@@ -168,6 +168,14 @@ final class TargetFigures {
         return puts("64 KiB values, 10 writers", load, 1.25);
     }
 
+    static List<Figure> backup(Paired<LoadMeasurement> load) {
+        return new TargetFigures("100 writers with a continuous backup", "none")
+                .rate("puts/s", load, AT_LEAST.ratio(0.9))
+                .p99("p99", load, null)
+                .cpu("put", load, null)
+                .figures;
+    }
+
     private static List<Figure> puts(
             String workload, Paired<LoadMeasurement> load, double rateRatio) {
         return new TargetFigures(workload, ETCD)

@@ -25,7 +25,8 @@ public enum TargetRow {
     KUBERNETES,
     TLS,
     FIVE_MEMBERS,
-    LARGE_VALUES;
+    LARGE_VALUES,
+    BACKUP;
 
     final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');
 

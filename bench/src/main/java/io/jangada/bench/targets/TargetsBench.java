@@ -94,6 +94,7 @@ public final class TargetsBench {
         withOwnClusters(TargetRow.TLS, 3, true, this::tls);
         withOwnClusters(TargetRow.FIVE_MEMBERS, 5, false, this::fiveMembers);
         withOwnClusters(TargetRow.LARGE_VALUES, 3, false, this::largeValues);
+        attempt("backup", () -> row(TargetRow.BACKUP, this::backup));
         progress("finished");
         return failures;
     }
@@ -354,6 +355,31 @@ public final class TargetsBench {
         ClosedLoopLoad a = new ClosedLoopLoad(ours, LARGE_KEYS, LARGE_VALUE_BYTES);
         ClosedLoopLoad b = new ClosedLoopLoad(theirs, LARGE_KEYS, LARGE_VALUE_BYTES);
         row(TargetRow.LARGE_VALUES, () -> TargetFigures.largeValues(warmUpAndPut(a, b, 10)));
+    }
+
+    /** A measurement is three times as long as usual, so that it spans uploads. */
+    private List<Figure> backup() throws IOException, InterruptedException {
+        Path data = Files.createDirectory(directory.resolve("backup"));
+        Path with = Files.createDirectory(data.resolve("with"));
+        Path without = Files.createDirectory(data.resolve("without"));
+        String target = data.resolve("target").toString();
+        Paired<LoadMeasurement> measured;
+        try (var ours =
+                        ProcessCluster.start(
+                                ServerProduct.JANGADA, with, List.of("--backup-to=" + target));
+                var plain = ProcessCluster.start(ServerProduct.JANGADA, without, List.of())) {
+            ClosedLoopLoad a = new ClosedLoopLoad(ours, lengths.keys);
+            ClosedLoopLoad b = new ClosedLoopLoad(plain, lengths.keys);
+            b.run(PUT, 100, false, lengths.warmUpSeconds);
+            a.run(PUT, 100, false, lengths.warmUpSeconds);
+            measured = pairs(a, b, load -> load.run(PUT, 100, false, 3 * lengths.seconds));
+            progress("verified " + a.verify() + " and " + b.verify() + " keys");
+        }
+        progress(
+                ExternalCommands.run(
+                        List.of(ProcessCluster.launcher(), "backup", "verify", "--from", target)));
+        RunDirectory.delete(data);
+        return TargetFigures.backup(measured);
     }
 
     private Paired<LoadMeasurement> warmUpAndPut(ClosedLoopLoad a, ClosedLoopLoad b, int writers)

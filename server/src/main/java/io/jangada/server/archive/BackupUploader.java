@@ -198,8 +198,9 @@ public final class BackupUploader implements Part, AutoCloseable {
     }
 
     private void review(long now) throws IOException {
-        TimelineSelector.Tail tail = new TimelineSelector(target, source, spool).find();
-        if (tail == null && source.isLeader()) {
+        boolean isLeader = source.isLeader();
+        TimelineSelector.Tail tail = new TimelineSelector(target, source, spool).find(isLeader);
+        if (tail == null && isLeader) {
             Instant created = environment.wallClock().instant();
             int random = environment.random().getAsInt();
             Timeline timeline = Timeline.create(target, source.clusterId(), created, random);

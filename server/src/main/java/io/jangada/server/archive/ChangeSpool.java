@@ -1,5 +1,6 @@
 package io.jangada.server.archive;
 
+import io.jangada.node.storage.FileDisk;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -173,7 +174,9 @@ public final class ChangeSpool implements AutoCloseable {
         if (out != null) {
             out.close();
         }
-        Files.createDirectories(directory);
+        if (!Files.isDirectory(directory)) {
+            FileDisk.create(directory.toAbsolutePath()); // Only its owner can enter it.
+        }
         List<Long> kept = new ArrayList<>(files);
         kept.remove(Long.valueOf(lastIndex));
         kept.add(lastIndex);

@@ -28,11 +28,16 @@ record TimelineSelector(BackupTarget target, BackupSource source, ChangeSpool sp
      */
     record Tail(Timeline timeline, @Nullable FullBackup full, @Nullable Moment newest, int files) {}
 
-    /** Returns null if no timeline is this cluster's. */
-    @Nullable Tail find() throws IOException {
+    /**
+     * Returns null if no timeline is this cluster's.
+     *
+     * @param isLeader if false, that may also mean that this member is behind
+     */
+    @Nullable Tail find(boolean isLeader) throws IOException {
         Tail withGap = null;
         for (Timeline timeline : Timeline.findInside(target).reversed()) {
-            Tail tail = timeline.clusterId() == source.clusterId() ? examine(timeline) : null;
+            Tail tail =
+                    timeline.clusterId() == source.clusterId() ? examine(timeline, isLeader) : null;
             if (tail == null) {
                 continue;
             }
@@ -44,7 +49,7 @@ record TimelineSelector(BackupTarget target, BackupSource source, ChangeSpool sp
         return withGap;
     }
 
-    private @Nullable Tail examine(Timeline timeline) throws IOException {
+    private @Nullable Tail examine(Timeline timeline, boolean isLeader) throws IOException {
         List<FullBackup> fulls = timeline.fullBackups();
         FullBackup full = fulls.isEmpty() ? null : fulls.getLast();
         ChangeFiles changes = timeline.changesFrom(full == null ? 0 : full.moment().index());
@@ -60,7 +65,7 @@ record TimelineSelector(BackupTarget target, BackupSource source, ChangeSpool sp
         }
         List<ChangeFile> chain = changes.chainFrom(full.moment());
         Moment newest = changes.reachFrom(full.moment());
-        if (newest.index() > spool.coverage().lastIndex() && source.isLeader()) {
+        if (newest.index() > spool.coverage().lastIndex() && isLeader) {
             source.awaitCommitted();
         }
         boolean agrees =

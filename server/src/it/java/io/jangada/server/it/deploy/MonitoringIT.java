@@ -105,13 +105,14 @@ final class MonitoringIT {
         }
     }
 
-    /** The demo has no TLS, so it exports no expiry of a certificate. */
+    /** The demo has no TLS and no continuous backup, so it lacks their metrics. */
     private void startMemberWithCertificate() {
         String peer = "https://127.0.0.1:" + FreePorts.free();
         List<String> command = new ArrayList<>(JangadaCommand.server());
         command.addAll(List.of("--data-dir=" + folder.resolve("tls"), "--peer-auto-tls"));
         command.add("--listen-client-urls=http://" + tlsMember);
         command.add("--advertise-client-urls=http://" + tlsMember);
+        command.add("--backup-to=" + folder.resolve("backup"));
         command.add("--listen-peer-urls=" + peer);
         command.add("--initial-advertise-peer-urls=" + peer);
         start("tls", command.toArray(String[]::new)).awaitLine("ready to serve");
