@@ -236,6 +236,7 @@ final class ContinuousBackupTest {
     void clustersWithOneIdAndEqualCommandsKeepSeparateTimelines() throws IOException {
         ModelCluster parent = start();
         ModelCluster twin = start(DAILY, LARGE_SPOOL, 2);
+        assertThat(Timeline.findAll(target)).hasSize(2);
         for (ModelCluster cluster : List.of(parent, twin)) {
             cluster.put("name", cluster == parent ? "parent" : "twin");
             cluster.run(5);
