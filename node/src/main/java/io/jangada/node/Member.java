@@ -27,6 +27,9 @@ import io.jangada.node.internal.session.SessionReply;
 import io.jangada.node.internal.snapshot.SnapshotExporter;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
 import io.jangada.node.internal.thread.PartScheduler;
+import io.jangada.node.internal.timing.PhaseListener;
+import io.jangada.node.internal.timing.PhaseListeners;
+import io.jangada.node.internal.timing.ProposalPhases;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.session.RequestId;
@@ -399,6 +402,10 @@ public final class Member<R> {
         PendingProposals.PendingProposal<R> pending =
                 new PendingProposals.PendingProposal<>(
                         command, clock.now() + config.requestTimeout(), fragmented, sessionReply);
+        PhaseListener listener = PhaseListeners.take();
+        if (listener != null) {
+            pending.phases = new ProposalPhases(listener);
+        }
         Reason refused = rejectionReason(command, applicationBytes, fragmented);
         if (refused == null) {
             refused = proposals.offer(pending);

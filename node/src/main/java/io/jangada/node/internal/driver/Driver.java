@@ -376,7 +376,10 @@ public final class Driver<R> implements Part, ProtocolRunner {
             case DriverInbox.RemovalReported(var by) -> membership.tracker().onRemovalReported(by);
             case DriverInbox.IncarnationRefused(var by) ->
                     failStop(DataLossMessages.incarnationRefused(member.config().self(), by), null);
-            case DriverInbox.EntriesPersisted(var write) -> stepCore(new Input.LogPersisted(write));
+            case DriverInbox.EntriesPersisted(var write) -> {
+                proposals.phases().onPersisted(write);
+                stepCore(new Input.LogPersisted(write));
+            }
             case DriverInbox.HardStateSaved(var hard) -> {
                 stepCore(new Input.HardStatePersisted(hard));
                 snapshots.saver().writeIfDurable();
@@ -531,10 +534,12 @@ public final class Driver<R> implements Part, ProtocolRunner {
                         .append(append.write(), append.entries(), payloads, append.truncates());
                 proposals.forwarder().onAppended();
                 published.latencies().onAppended(append.entries().last(), raft);
+                proposals.phases().onAppended(append, payloads);
             }
             case Output.Commit(var index) -> {
                 commits.commit(index);
                 published.latencies().onCommitted(index, raft);
+                proposals.phases().onCommitted(index);
             }
             case Output.ReadReady(var ticket, var index) -> reads.onReadReady(ticket, index);
             case Output.Refuse(var ticket, var why) -> {

@@ -13,6 +13,7 @@ import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.ForwardWindow;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.session.SessionExpirer;
+import io.jangada.node.internal.timing.Phase;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Journal;
@@ -42,6 +43,7 @@ public final class ProposalCoordinator<R> {
     private final ForwardTimeout forwardTimeout;
     private final AdaptiveProposalLimit proposalLimit;
     private final SessionExpirer sessionExpirer;
+    private final EntryPhaseTracker phases;
 
     public ProposalCoordinator(MemberContext<R> member, ProtocolRunner runner) {
         Config config = member.config();
@@ -52,6 +54,7 @@ public final class ProposalCoordinator<R> {
         this.applier = member.applier();
         this.proposals = member.proposals();
         this.forwarder = new ProposalForwarder<>(member, this::step);
+        this.phases = new EntryPhaseTracker(member);
         this.forwardTimeout = new ForwardTimeout(config.core().electionTimeoutMin());
         this.proposalLimit =
                 new AdaptiveProposalLimit(
@@ -61,6 +64,10 @@ public final class ProposalCoordinator<R> {
         this.sessionExpirer =
                 new SessionExpirer(
                         applier.state().sessions(), journal.payloadBytesMax() - ProposalId.BYTES);
+    }
+
+    public EntryPhaseTracker phases() {
+        return phases;
     }
 
     public ProposalBatcher batcher() {
@@ -190,6 +197,11 @@ public final class ProposalCoordinator<R> {
         proposals.failUndelivered(now, Reason.TIMED_OUT);
         proposalLimit.observeApplier(now, commitIndex, applier.lastApplied());
         proposals.updateLimit(now, proposalLimit);
+        if (leader.id() == null) {
+            forwarder.enterUnsent(Phase.QUORUM);
+        } else if (forwarder.unsentCount() > 0 && (journal.full() || !leavesRoomForForwards())) {
+            forwarder.enterUnsent(Phase.DISK);
+        }
     }
 
     public void stop() {

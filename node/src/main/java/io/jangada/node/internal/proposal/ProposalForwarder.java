@@ -7,6 +7,7 @@ import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.queue.ForwardWindow;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingProposals.PendingProposal;
+import io.jangada.node.internal.timing.Phase;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.internal.wire.ProposalId;
@@ -113,6 +114,13 @@ public final class ProposalForwarder<R> {
                 : unsentQueue.getLast().deadline - config.requestTimeout();
     }
 
+    /** Tells the listeners of the unsent proposals what holds them back. */
+    void enterUnsent(Phase phase) {
+        if (proposals.hasHadPhaseListener()) {
+            unsentQueue.forEach(pending -> pending.enter(phase));
+        }
+    }
+
     /** Queues the new proposals and those that must be resent. */
     public void collect() {
         if (resendCount == 1) {
@@ -164,6 +172,7 @@ public final class ProposalForwarder<R> {
             propose.accept(payloads);
             if (sent && forwarded) {
                 countInWindow(batch);
+                batch.forEach(pending -> pending.enter(Phase.QUORUM));
             }
             worked |= finishBatch(batch);
         }
@@ -190,6 +199,9 @@ public final class ProposalForwarder<R> {
         if (sent) {
             pending.everSent = true;
             fragments.onSent(fragment);
+        }
+        if (sent && forwarded) {
+            pending.enter(Phase.QUORUM);
         }
         blocked = !sent;
         return sent;

@@ -4,6 +4,8 @@ import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.session.SessionReply;
+import io.jangada.node.internal.timing.Phase;
+import io.jangada.node.internal.timing.ProposalPhases;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
 
@@ -48,6 +50,9 @@ public final class PendingProposals<R> {
         /** True if the proposal was ever sent to a leader, so that it may still be applied. */
         public boolean everSent;
 
+        /** Null unless the caller has attached a listener. Set before the proposal is offered. */
+        public @Nullable ProposalPhases phases;
+
         public boolean expired;
         private boolean done;
 
@@ -60,6 +65,13 @@ public final class PendingProposals<R> {
             this.fragmented = fragmented;
             this.command = command;
             this.deadline = deadline;
+        }
+
+        /** Driver thread. */
+        public void enter(Phase phase) {
+            if (phases != null) {
+                phases.enter(sequence, phase);
+            }
         }
 
         public boolean isSessionCommand() {
@@ -116,6 +128,8 @@ public final class PendingProposals<R> {
     /** Written under the lock and read without it, because the driver checks it in every turn. */
     private volatile boolean overtaken;
 
+    private volatile boolean hadPhaseListener;
+
     private int count;
     private long bytes;
 
@@ -161,6 +175,9 @@ public final class PendingProposals<R> {
         assignSequence(pending);
         account.charge((long) size + OVERHEAD_BYTES);
         offered = true;
+        if (pending.phases != null) {
+            hadPhaseListener = true;
+        }
         count++;
         bytes += size;
         newProposals.add(pending);
@@ -360,6 +377,17 @@ public final class PendingProposals<R> {
                 pending.future.complete(new Outcome.Refused<>(why));
             }
         }
+    }
+
+    /** Whether any proposal so far had a listener for its phases. */
+    public boolean hasHadPhaseListener() {
+        return hadPhaseListener;
+    }
+
+    /** Returns null if the proposal has ended or has no listener. */
+    public synchronized @Nullable ProposalPhases phasesOf(long sequence) {
+        PendingProposal<R> pending = slots[slot(sequence)];
+        return pending != null && pending.sequence == sequence ? pending.phases : null;
     }
 
     private boolean isPending(long sequence) {

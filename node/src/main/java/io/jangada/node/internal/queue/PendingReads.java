@@ -3,6 +3,11 @@ package io.jangada.node.internal.queue;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.timing.Phase;
+import io.jangada.node.internal.timing.PhaseListener;
+import io.jangada.node.internal.timing.PhaseListeners;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -34,12 +39,31 @@ public final class PendingReads {
         public final Kind kind;
         final List<CompletableFuture<ReadOutcome>> reads = new ArrayList<>();
 
+        private @Nullable List<PhaseListener> listeners;
+
         /** Set when the driver takes the batch. */
         public long deadline;
 
         private ReadBatch(ReadMode mode, Kind kind) {
             this.mode = mode;
             this.kind = kind;
+        }
+
+        private void add(CompletableFuture<ReadOutcome> read, @Nullable PhaseListener listener) {
+            reads.add(read);
+            if (listener != null) {
+                if (listeners == null) {
+                    listeners = new ArrayList<>();
+                }
+                listeners.add(listener);
+            }
+        }
+
+        /** Driver thread. */
+        public void enter(Phase phase) {
+            if (listeners != null) {
+                listeners.forEach(listener -> listener.enter(phase));
+            }
         }
     }
 
@@ -71,12 +95,14 @@ public final class PendingReads {
     public CompletableFuture<ReadOutcome> offer(ReadMode mode, Kind kind) {
         int reserve = kind == Kind.WITHOUT_APPLY ? WITHOUT_APPLY_RESERVE : 0;
         CompletableFuture<ReadOutcome> read = new CompletableFuture<>();
+        PhaseListener listener = PhaseListeners.take();
         Reason refused;
         synchronized (this) {
             if (!stopped && count - reserve < countMax) {
                 count++;
                 var byMode = open.computeIfAbsent(kind, ignored -> new EnumMap<>(ReadMode.class));
-                byMode.computeIfAbsent(mode, ignored -> new ReadBatch(mode, kind)).reads.add(read);
+                byMode.computeIfAbsent(mode, ignored -> new ReadBatch(mode, kind))
+                        .add(read, listener);
                 return read;
             }
             refused = stopped ? Reason.STOPPED : Reason.BUSY;

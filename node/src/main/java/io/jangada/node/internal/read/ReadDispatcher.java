@@ -7,6 +7,7 @@ import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.PendingReads;
+import io.jangada.node.internal.timing.Phase;
 import io.jangada.raft.Input;
 import io.jangada.raft.ServerId;
 
@@ -71,6 +72,7 @@ public final class ReadDispatcher {
         long ticket = lastTicket;
         for (PendingReads.ReadBatch batch : batches) {
             inFlight.put(++lastTicket, batch);
+            batch.enter(Phase.QUORUM);
         }
         for (PendingReads.ReadBatch batch : batches) {
             ticket++;
@@ -106,6 +108,7 @@ public final class ReadDispatcher {
         if (batch == null) {
             return;
         }
+        batch.enter(Phase.APPLY);
         if (batch.kind != PendingReads.Kind.WITHOUT_APPLY) {
             member.applier().read(readIndex, batch);
         } else {

@@ -92,6 +92,18 @@ public final class EntryCodec {
                 && payload.bytes().buffer().getLong() != NO_MEMBER;
     }
 
+    /**
+     * Whether {@code payload} is a proposal, or a fragment of one, from this boot of {@code
+     * member}.
+     */
+    public static boolean isProposedBy(Payload payload, ServerId member, long boot) {
+        if (!isForwardable(payload)) {
+            return false;
+        }
+        ByteBuffer id = payload.bytes().buffer();
+        return id.getLong() == member.value() && id.getLong() == boot;
+    }
+
     /** Decodes a payload from the log. The result shares its bytes. */
     public static EntryContent decode(Payload payload) {
         return switch (payload.kind()) {

@@ -1,0 +1,165 @@
+package io.jangada.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.internal.timing.Phase;
+import io.jangada.node.internal.timing.PhaseListeners;
+import io.jangada.node.support.VirtualCluster;
+import io.jangada.node.support.VirtualCluster.VirtualMember;
+import io.jangada.raft.Settings;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** A delay in virtual time shows in the phase of the part that was stalled, and in no other. */
+final class RequestPhasesTest {
+    private static final long STALL_NANOS = 100 * VirtualCluster.MILLISECOND;
+
+    private final VirtualCluster cluster = new VirtualCluster(1, 3, Settings.of(30, 600));
+    private final Map<Phase, Long> nanos = new EnumMap<>(Phase.class);
+    private Phase phase = Phase.QUEUE;
+    private long sinceNanos;
+
+    private void enter(Phase next) {
+        nanos.merge(phase, cluster.now() - sinceNanos, Long::sum);
+        phase = next;
+        sinceNanos = cluster.now();
+    }
+
+    private VirtualMember member(boolean leader) {
+        cluster.await(cluster.leader().add(1));
+        cluster.run(STALL_NANOS);
+        return leader ? cluster.leader() : cluster.follower();
+    }
+
+    private <T> CompletableFuture<T> timed(Supplier<CompletableFuture<T>> submit) {
+        List<CompletableFuture<T>> request = new ArrayList<>();
+        sinceNanos = cluster.now();
+        PhaseListeners.attach(this::enter, () -> request.add(submit.get()));
+        return request.getFirst().whenComplete((_, _) -> enter(Phase.SENDING));
+    }
+
+    private void assertStalledIn(Phase expected, CompletableFuture<?> request, Runnable resume) {
+        cluster.run(STALL_NANOS);
+        assertThat(request).isNotDone();
+        resume.run();
+        cluster.await(request);
+        long total = nanos.values().stream().mapToLong(Long::longValue).sum();
+        assertThat(total).isGreaterThanOrEqualTo(STALL_NANOS);
+        assertThat(nanos.getOrDefault(expected, 0L))
+                .as("%s of %s", expected, nanos)
+                .isGreaterThan(total * 4 / 5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void delayedFsyncShowsAsDisk(boolean leader) {
+        VirtualMember member = member(leader);
+        cluster.all().forEach(each -> each.writing = false);
+        assertStalledIn(
+                Phase.DISK,
+                timed(() -> member.add(1)),
+                () -> cluster.all().forEach(each -> each.writing = true));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void disksOfOtherMembersShowAsQuorum(boolean leader) {
+        VirtualMember member = member(leader);
+        cluster.all().forEach(each -> each.writing = each.id.equals(member.id));
+        assertStalledIn(
+                Phase.QUORUM,
+                timed(() -> member.add(1)),
+                () -> cluster.all().forEach(each -> each.writing = true));
+    }
+
+    @Test
+    void delayedForwardShowsAsQuorum() {
+        VirtualMember follower = member(false);
+        cluster.lateForwards = 1;
+        assertStalledIn(Phase.QUORUM, timed(() -> follower.add(1)), () -> {});
+    }
+
+    @Test
+    void missingLeaderShowsAsQuorum() {
+        assertStalledIn(Phase.QUORUM, timed(() -> cluster.get(1).add(1)), () -> {});
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void stuckStateMachineShowsAsApplyEvenIfTheLocalDiskLags(boolean leader) {
+        VirtualMember member = member(leader);
+        member.applying = false;
+        member.writing = false;
+        CompletableFuture<?> write = timed(() -> member.add(1));
+        cluster.run(STALL_NANOS / 2);
+        member.writing = true;
+        assertStalledIn(Phase.APPLY, write, () -> member.applying = true);
+    }
+
+    @Test
+    void resendOfACommittedProposalStaysInApply() {
+        VirtualMember follower = member(false);
+        follower.applying = false;
+        int forwards = cluster.forwards;
+        CompletableFuture<?> write = timed(() -> follower.add(1));
+        cluster.until(() -> cluster.forwards > forwards + 1);
+        cluster.run(STALL_NANOS);
+        assertThat(phase).isEqualTo(Phase.APPLY);
+        assertThat(nanos.getOrDefault(Phase.APPLY, 0L)).as("apply was never left").isZero();
+        assertStalledIn(Phase.APPLY, write, () -> follower.applying = true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void pausedDriverShowsAsQueue(boolean leader) {
+        VirtualMember member = member(leader);
+        CompletableFuture<?> write = timed(() -> member.add(1));
+        cluster.freeze(STALL_NANOS);
+        cluster.await(write);
+        assertThat(nanos.get(Phase.QUEUE)).isGreaterThanOrEqualTo(STALL_NANOS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void unconfirmedReadShowsAsQuorum(boolean leader) {
+        VirtualMember member = member(leader);
+        cluster.partitioned.add(cluster.leader().id);
+        assertStalledIn(
+                Phase.QUORUM,
+                timed(() -> member.member.read(ReadMode.READ_INDEX)),
+                cluster.partitioned::clear);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void readBehindAStuckStateMachineShowsAsApply(boolean leader) {
+        VirtualMember member = member(leader);
+        member.applying = false;
+        var _ = member.add(1);
+        cluster.run(STALL_NANOS);
+        assertStalledIn(
+                Phase.APPLY,
+                timed(() -> member.member.readDirect(ReadMode.READ_INDEX)),
+                () -> member.applying = true);
+    }
+
+    @Test
+    void listenerFollowsOnlyTheFirstRequest() {
+        VirtualMember leader = member(true);
+        List<Phase> entered = new ArrayList<>();
+        List<CompletableFuture<?>> writes = new ArrayList<>();
+        PhaseListeners.attach(
+                entered::add, () -> writes.addAll(List.of(leader.add(1), leader.add(2))));
+        writes.forEach(cluster::await);
+        assertThat(entered).containsExactly(Phase.DISK, Phase.QUORUM, Phase.APPLY);
+    }
+}
