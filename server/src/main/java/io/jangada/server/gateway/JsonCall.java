@@ -72,6 +72,7 @@ final class JsonCall extends ServiceCall {
     @Override
     public void abort(Status status) {
         if (!closed) {
+            context.reportAbort(status);
             cancelled = true;
             close(status, new Metadata());
             context.execute(this::notifyEnd);

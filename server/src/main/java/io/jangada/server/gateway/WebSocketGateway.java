@@ -45,8 +45,10 @@ public record WebSocketGateway(JsonGateway gateway, int frameBytesMax) implement
     private void open(HttpExchange exchange, RequestTarget target, WebSocket socket) {
         ServerMethodDefinition<?, ?> method = gateway.methodAt(target.path());
         if (method == null) {
+            exchange.reportRejection("a WebSocket for an unknown path");
             refuse(socket, Status.NOT_FOUND.withDescription("Not Found"));
         } else if (!exchange.memory().tryStayOpen(0)) {
+            exchange.reportRejection("no memory for a WebSocket");
             refuse(socket, RequestErrors.NO_MEMORY);
         } else {
             gateway.startCall(

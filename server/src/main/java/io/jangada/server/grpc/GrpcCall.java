@@ -98,6 +98,7 @@ final class GrpcCall extends ServiceCall {
             reader.close();
             return;
         }
+        context.reportAbort(status);
         closed = true;
         cancelled = true;
         release();

@@ -55,6 +55,10 @@ public final class GrpcHandler implements HttpHandler {
         }
     }
 
+    public boolean hasMethodAt(String path) {
+        return methods.containsKey(path);
+    }
+
     @Override
     public void handle(HttpExchange exchange) {
         ServerMethodDefinition<Object, Object> method = methods.get(exchange.target());

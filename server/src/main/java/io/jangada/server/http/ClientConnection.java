@@ -41,6 +41,7 @@ final class ClientConnection {
     final ConnectionTable table;
     final ConnectionTable.Entry entry;
     final ConnectionMeter meter;
+    final RefusalListener refusals;
 
     /** Set before the first request. Other threads also read it. */
     volatile @Nullable SslHandler tls;
@@ -57,19 +58,35 @@ final class ClientConnection {
             HttpServer server,
             ConnectionTable table) {
         this.table = table;
+        this.refusals = server.refusals;
         this.memory = table.account().newClient();
         this.stalls = new StallMonitor(channel.eventLoop(), memory);
         this.channel = channel;
         this.handler = handler;
         this.blockingExecutor = blockingExecutor;
-        this.address =
-                channel.remoteAddress() instanceof InetSocketAddress remote
-                        ? remote.getAddress()
-                        : InetAddress.getLoopbackAddress();
+        this.address = addressOf(channel);
         CallMemory owner = new CallMemory(memory, channel.eventLoop(), 0, () -> false);
         this.entry = table.add(server, owner, () -> channel.eventLoop().execute(this::evict));
         this.meter = new ConnectionMeter(this, owner);
         ChannelFuture _ = channel.closeFuture().addListener(_ -> table.remove(entry));
+    }
+
+    static InetAddress addressOf(Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress remote
+                ? remote.getAddress()
+                : InetAddress.getLoopbackAddress();
+    }
+
+    /** See {@link RefusalListener#onRejected}. */
+    void reportRejection(String reason) {
+        SslHandler secured = tls;
+
+        refusals.onRejected(
+                address,
+                secured != null && secured.handshakeFuture().isSuccess()
+                        ? secured.engine().getSession()
+                        : null,
+                reason);
     }
 
     /** Serves an admitted call. The connection first leaves the reserve if it can. */

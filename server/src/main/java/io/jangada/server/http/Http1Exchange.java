@@ -105,6 +105,7 @@ final class Http1Exchange extends HttpExchange {
         return keepsConnection;
     }
 
+    @Override
     boolean isUpgraded() {
         return upgraded;
     }

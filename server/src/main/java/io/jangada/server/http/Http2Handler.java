@@ -18,6 +18,8 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -117,6 +119,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
         if (data.isReadable()
                 && !floodGuard.admit(client.writes(), context.executor().ticker().nanoTime())) {
             data.release();
+            client.reportRejection("too many control frames or aborted calls");
             sendLastGoAway(context, Http2Error.ENHANCE_YOUR_CALM);
             client.closeNow();
             return;
@@ -239,6 +242,9 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
         if (closed && error.error() == Http2Error.STREAM_CLOSED) {
             return;
         }
+        if (!outbound) {
+            client.reportRejection("HTTP/2 stream error " + error.error());
+        }
         if (!outbound && error.error() != Http2Error.REFUSED_STREAM) {
             floodGuard.onCallAborted();
         }
@@ -246,6 +252,18 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
             openRejectedStream(context, error.streamId());
         }
         super.onStreamError(context, outbound, cause, error);
+    }
+
+    @Override
+    protected void onConnectionError(
+            ChannelHandlerContext context,
+            boolean outbound,
+            Throwable cause,
+            @Nullable Http2Exception error) {
+        if (!outbound && error != null) {
+            client.reportRejection("HTTP/2 connection error " + error.error());
+        }
+        super.onConnectionError(context, outbound, cause, error);
     }
 
     /** Netty would close the connection at the DATA of a stream that it has never opened. */

@@ -48,6 +48,8 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     /** Whether the response was finished or abandoned, so that nothing more is written. */
     private boolean responseClosed;
 
+    private boolean hasCall;
+
     HttpExchange(ClientConnection connection, Http2Headers headers) {
         this.connection = connection;
         this.headers = headers;
@@ -108,6 +110,32 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     }
 
     public abstract boolean isHttp2();
+
+    boolean isUpgraded() {
+        return false;
+    }
+
+    /** Names the way of a JSON request: {@code json}, {@code websocket} or {@code console}. */
+    public final String jsonTransport() {
+        if (isUpgraded()) {
+            return "websocket";
+        }
+        RequestTarget parsed = RequestTarget.parse(target());
+        return parsed != null && parsed.path().startsWith("/console/") ? "console" : "json";
+    }
+
+    /**
+     * Notes that a service's call answers the request, so that the {@link RefusalListener} does not
+     * hear of it.
+     */
+    public final void markCall() {
+        hasCall = true;
+    }
+
+    /** See {@link RefusalListener#onRejected}. */
+    public final void reportRejection(String reason) {
+        connection.reportRejection(reason);
+    }
 
     /** Notes that the request is rejected for overload; see {@link ReadGate}. */
     public void markShed() {}
@@ -207,6 +235,9 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     public final void writeHeaders(Http2Headers response, boolean last) {
         if (responseClosed) {
             return;
+        }
+        if (!hasCall) {
+            connection.refusals.onResponse(this, response);
         }
         Http2Headers extra = extraResponseHeaders;
         extraResponseHeaders = null;

@@ -70,6 +70,7 @@ public final class HttpServer implements AutoCloseable {
     private final Settings settings;
     private final ConnectionTable table;
     private final HttpHandler handler;
+    final RefusalListener refusals;
     private final Executor blockingExecutor = newBlockingExecutor();
     private final List<Channel> listeners = new CopyOnWriteArrayList<>();
     private final List<InetSocketAddress> addresses = new CopyOnWriteArrayList<>();
@@ -78,6 +79,15 @@ public final class HttpServer implements AutoCloseable {
     private volatile boolean draining;
 
     public HttpServer(Settings settings, ConnectionTable table, HttpHandler handler) {
+        this(settings, table, handler, RefusalListener.NONE);
+    }
+
+    public HttpServer(
+            Settings settings,
+            ConnectionTable table,
+            HttpHandler handler,
+            RefusalListener refusals) {
+        this.refusals = refusals;
         this.table = table;
         this.settings = settings;
         this.handler = handler;
@@ -134,6 +144,8 @@ public final class HttpServer implements AutoCloseable {
         connections.add(connection);
         ChannelFuture _ = connection.closeFuture().addListener(_ -> connections.remove(connection));
         if (draining || exceedsConnectionLimit()) {
+            String reason = draining ? "the member is stopping" : "too many connections";
+            refusals.onRejected(ClientConnection.addressOf(connection), null, reason);
             ChannelFuture _ = connection.close();
             return;
         }
@@ -146,8 +158,10 @@ public final class HttpServer implements AutoCloseable {
         if (client.meter.tryGrow(ConnectionMeter.SOCKET_BYTES)) {
             ProtocolDetector detector =
                     new ProtocolDetector(client, settings, port.plaintext(), port.tls());
-            connection.pipeline().addLast(detector, new ConnectionErrorHandler());
+            connection.pipeline().addLast(detector, new ConnectionErrorHandler(client));
             client.meter.include(detector);
+        } else {
+            client.reportRejection("no memory for the connection");
         }
     }
 

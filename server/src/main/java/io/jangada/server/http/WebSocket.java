@@ -226,6 +226,9 @@ public final class WebSocket implements RequestSource {
 
         @Override
         public void onClose(WebSocketCloseStatus status) {
+            if (!status.equals(WebSocketCloseStatus.NORMAL_CLOSURE)) {
+                connection.reportRejection("WebSocket error " + status);
+            }
             input.discard();
             ChannelFuture _ = sendClose(status).addListener(ChannelFutureListener.CLOSE);
         }

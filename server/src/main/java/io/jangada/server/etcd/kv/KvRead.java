@@ -166,6 +166,7 @@ final class KvRead {
     }
 
     private void respond(Result.Answer result, StoreStrategy strategy) {
+        call.reportResult(result);
         if (KvResponder.isWhole(result)) {
             if (reservation.reserveOrReadAgain(responder.wholeBytes(result))) {
                 responder.executor.replica().counters().recordResult(result);

@@ -117,6 +117,7 @@ final class KvWrite {
     }
 
     private void handle(Result.Answer result) {
+        call.reportResult(result);
         UnloadedResult kept = unloaded;
         if (kept != null) {
             Runnable load =

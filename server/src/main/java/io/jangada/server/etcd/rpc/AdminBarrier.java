@@ -90,7 +90,7 @@ public final class AdminBarrier implements ServerInterceptor {
                     fallback.readOrFallBack(
                             method, context, onRead, () -> context.execute(this::proceedLocally));
                 } else {
-                    replica.read(onRead);
+                    context.submitToNode(() -> replica.read(onRead));
                 }
             }
 

@@ -159,10 +159,12 @@ public record AuthenticationInterceptor(
             ServerCall<Q, ?> call, Function<@Nullable Reason, ServerCall.Listener<Q>> start) {
         CallContext context = CallContext.current();
         HeldCall<Q> held = new HeldCall<>(call);
-        linearizableRead.accept(outcome -> {
-            Reason failure = outcome instanceof ReadOutcome.Refused(var why) ? why : null;
-            context.execute(() -> held.resume(() -> start.apply(failure)));
-        });
+        Consumer<ReadOutcome> resume =
+                outcome -> {
+                    Reason failure = outcome instanceof ReadOutcome.Refused(var why) ? why : null;
+                    context.execute(() -> held.resume(() -> start.apply(failure)));
+                };
+        context.submitToNode(() -> linearizableRead.accept(resume));
         return held;
     }
 
@@ -195,7 +197,7 @@ public record AuthenticationInterceptor(
     /**
      * Returns the common name in the client's certificate, or an empty string if it presented none.
      */
-    private static String commonName(@Nullable SSLSession session) {
+    public static String commonName(@Nullable SSLSession session) {
         if (session == null) {
             return "";
         }

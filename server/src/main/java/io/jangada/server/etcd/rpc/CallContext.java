@@ -2,7 +2,10 @@ package io.jangada.server.etcd.rpc;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
+import io.jangada.node.internal.timing.Phase;
+import io.jangada.node.internal.timing.PhaseListeners;
 import io.jangada.server.memory.CallMemory;
 
 import org.jspecify.annotations.Nullable;
@@ -34,11 +37,104 @@ public abstract class CallContext implements Executor {
     volatile @Nullable SessionRequest session;
 
     /**
+     * Null unless slow requests are logged. Set on the event loop before the service sees the
+     * request.
+     */
+    private volatile @Nullable RequestTimer timer;
+
+    /** Null without an audit log. Set on the event loop before the service sees the call. */
+    private volatile @Nullable CallObserver observer;
+
+    /** Not volatile, because every call writes it. The call's hand-offs publish it. */
+    private String userName = "";
+
+    /**
      * Returns the caller, {@link Caller#ANONYMOUS} if the call has no credentials, or null if its
      * token is invalid or expired.
      */
     public @Nullable Caller callerOrNull() {
-        return callerSource.caller();
+        Caller caller = callerSource.caller();
+        if (caller != null && !caller.name().isEmpty()) {
+            userName = caller.name();
+        }
+        return caller;
+    }
+
+    /**
+     * Returns the user that the call was authenticated as, even if its token has ended since, or an
+     * empty string.
+     */
+    public final String userName() {
+        return userName;
+    }
+
+    public final void setObserver(CallObserver callObserver) {
+        observer = callObserver;
+    }
+
+    /** See {@link CallObserver#onResult}. */
+    public final void reportResult(Result.Answer result) {
+        CallObserver current = observer;
+        if (current != null) {
+            current.onResult(result);
+        }
+    }
+
+    /** See {@link CallObserver#onAborted}. */
+    public final void reportAbort(Status status) {
+        CallObserver current = observer;
+        if (current != null) {
+            current.onAborted(status);
+        }
+    }
+
+    /** See {@link CallObserver#onStreamRequest}. */
+    public final void reportStreamRequest(Object request, @Nullable String refusal) {
+        CallObserver current = observer;
+        if (current != null) {
+            current.onStreamRequest(request, refusal);
+        }
+    }
+
+    public final void setTimer(RequestTimer callTimer) {
+        timer = callTimer;
+    }
+
+    final @Nullable RequestTimer timer() {
+        return timer;
+    }
+
+    /** Notes what the call waits for from now on, if it is timed. Thread-safe. */
+    public final void enter(Phase phase) {
+        RequestTimer current = timer;
+        if (current != null) {
+            current.enter(phase);
+        }
+    }
+
+    /**
+     * Runs {@code submit}, and lets the node report the phases of the proposal or read that it
+     * makes.
+     */
+    final void submitToNode(Runnable submit) {
+        RequestTimer current = timer;
+        if (current == null) {
+            submit.run();
+        } else {
+            current.enter(Phase.QUEUE);
+            PhaseListeners.attach(current, submit);
+        }
+    }
+
+    /**
+     * Returns {@code task} for another thread, in this context. The call is queued until it runs.
+     */
+    final Runnable handOff(Runnable task) {
+        enter(Phase.QUEUE);
+        return () -> {
+            enter(Phase.APPLY);
+            runInContext(task);
+        };
     }
 
     /** Like {@link #callerOrNull}, but returns {@link Caller#ANONYMOUS} for an invalid token. */
@@ -70,7 +166,7 @@ public abstract class CallContext implements Executor {
     /** Runs {@code task} later on the event loop, with this as the current call. Thread-safe. */
     @Override
     public final void execute(Runnable task) {
-        eventLoop().execute(() -> runInContext(task));
+        eventLoop().execute(handOff(task));
     }
 
     /** Like {@link #execute}, after a delay. */
@@ -113,6 +209,11 @@ public abstract class CallContext implements Executor {
     /** Returns whether the call came through the JSON gateway. */
     public boolean isJson() {
         return false;
+    }
+
+    /** Returns {@code grpc}, {@code json}, {@code websocket} or {@code console}. */
+    public String transport() {
+        return "grpc";
     }
 
     /** Returns how the client reacts to errors. */

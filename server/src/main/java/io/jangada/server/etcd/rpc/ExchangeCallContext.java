@@ -22,6 +22,7 @@ public final class ExchangeCallContext extends CallContext {
     public ExchangeCallContext(HttpExchange exchange, boolean json) {
         this.exchange = exchange;
         this.json = json;
+        exchange.markCall();
     }
 
     @Override
@@ -31,7 +32,7 @@ public final class ExchangeCallContext extends CallContext {
 
     @Override
     public Executor blockingExecutor() {
-        return task -> exchange.blockingExecutor().execute(() -> runInContext(task));
+        return task -> exchange.blockingExecutor().execute(handOff(task));
     }
 
     @Override
@@ -52,6 +53,11 @@ public final class ExchangeCallContext extends CallContext {
     @Override
     public boolean isJson() {
         return json;
+    }
+
+    @Override
+    public String transport() {
+        return json ? exchange.jsonTransport() : super.transport();
     }
 
     @Override

@@ -77,11 +77,13 @@ public final class LocalFallback {
                     }
                 };
         Future<?> polls = call.repeat(poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
-        replica.read(outcome -> {
-            polls.cancel(false);
-            if (!decided.getAndSet(true)) {
-                onRead.accept(outcome);
-            }
-        });
+        Consumer<ReadOutcome> decide =
+                outcome -> {
+                    polls.cancel(false);
+                    if (!decided.getAndSet(true)) {
+                        onRead.accept(outcome);
+                    }
+                };
+        call.submitToNode(() -> replica.read(decide));
     }
 }

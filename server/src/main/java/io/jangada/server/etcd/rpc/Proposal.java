@@ -7,6 +7,7 @@ import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
+import io.jangada.node.internal.timing.Phase;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Status;
 import io.jangada.server.admission.ProposalQueue;
@@ -119,10 +120,13 @@ final class Proposal {
         }
         Runnable unpin = pinRequest(entry);
         Bytes identity = session.identity(caller);
+        call.enter(Phase.QUEUE);
         queue.submit(
                 call.memory(),
                 call.eventLoop(),
-                report -> replica.proposeInSession(session.id(), entry, identity, report),
+                report ->
+                        call.submitToNode(() ->
+                                replica.proposeInSession(session.id(), entry, identity, report)),
                 BUSY_IN_SESSION,
                 outcome -> {
                     growth.close();
@@ -140,10 +144,11 @@ final class Proposal {
             return;
         }
         Runnable unpin = pinRequest(entry);
+        call.enter(Phase.QUEUE);
         queue.submit(
                 call.memory(),
                 call.eventLoop(),
-                report -> replica.proposeEncoded(entry, report),
+                report -> call.submitToNode(() -> replica.proposeEncoded(entry, report)),
                 BUSY,
                 outcome -> {
                     growth.close();
@@ -222,8 +227,10 @@ final class Proposal {
                             refusal == Refusal.NO_SPACE && shortage != null
                                     ? shortage.asRuntimeException(SessionRequest.recordedTrailers())
                                     : SessionErrors.recorded(refusal));
-            case Result.Answer answer when DatabaseResultCodec.isWithoutResponse(answer) ->
-                    onError.accept(session.responseUnavailable(answer));
+            case Result.Answer answer when DatabaseResultCodec.isWithoutResponse(answer) -> {
+                call.reportResult(answer);
+                onError.accept(session.responseUnavailable(answer));
+            }
             case Result.Answer answer -> onSuccess.onApplied(index, answer);
         }
     }

@@ -2,6 +2,10 @@ package io.jangada.server.etcd.rpc;
 
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.timing.PhaseListener;
+import io.jangada.node.internal.timing.PhaseListeners;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -41,14 +45,32 @@ final class ReadIndexBatcher {
      * @param eventLoop the event loop that received the read
      */
     void read(Executor eventLoop, Consumer<ReadOutcome> callback) {
+        read(eventLoop, null, callback);
+    }
+
+    /**
+     * Like {@link #read(Executor, Consumer)}, and tells {@code listener} the phases of the batch.
+     */
+    void read(
+            Executor eventLoop, @Nullable PhaseListener listener, Consumer<ReadOutcome> callback) {
         if (pending.incrementAndGet() > pendingMax) {
             pending.decrementAndGet();
             callback.accept(new ReadOutcome.Refused(Reason.BUSY));
             return;
         }
         Batch batch = batches.get();
-        if (batch.add(callback)) {
+        if (batch.add(callback, listener)) {
             eventLoop.execute(() -> request(batch.take()));
+        }
+    }
+
+    private void request(Reads reads) {
+        if (reads.listeners.isEmpty()) {
+            request(reads.callbacks);
+        } else {
+            PhaseListeners.attach(
+                    phase -> reads.listeners.forEach(listener -> listener.enter(phase)),
+                    () -> request(reads.callbacks));
         }
     }
 
@@ -66,19 +88,27 @@ final class ReadIndexBatcher {
         });
     }
 
+    private static final class Reads {
+        final List<Consumer<ReadOutcome>> callbacks = new ArrayList<>();
+        final List<PhaseListener> listeners = new ArrayList<>();
+    }
+
     /** The reads of one thread that have no request yet. */
     private static final class Batch {
-        private List<Consumer<ReadOutcome>> reads = new ArrayList<>();
+        private Reads reads = new Reads();
 
         /** Returns whether this is the first read since the last {@link #take}. */
-        synchronized boolean add(Consumer<ReadOutcome> read) {
-            reads.add(read);
-            return reads.size() == 1;
+        synchronized boolean add(Consumer<ReadOutcome> read, @Nullable PhaseListener listener) {
+            if (listener != null) {
+                reads.listeners.add(listener);
+            }
+            reads.callbacks.add(read);
+            return reads.callbacks.size() == 1;
         }
 
-        synchronized List<Consumer<ReadOutcome>> take() {
-            List<Consumer<ReadOutcome>> taken = reads;
-            reads = new ArrayList<>();
+        synchronized Reads take() {
+            Reads taken = reads;
+            reads = new Reads();
             return taken;
         }
     }

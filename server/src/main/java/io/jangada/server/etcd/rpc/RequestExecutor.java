@@ -23,6 +23,7 @@ import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Guard;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.timing.Phase;
 import io.jangada.raft.Bytes;
 import io.jangada.server.admission.ProposalQueue;
 import io.jangada.server.etcd.state.ActiveStore;
@@ -354,13 +355,15 @@ public final class RequestExecutor {
 
     /** Makes a linearizable read, and then runs one of the callbacks on the call's event loop. */
     public void afterRead(CallContext call, Consumer<EtcdError> onError, Runnable onReady) {
-        replica.read(outcome -> {
-            if (outcome instanceof ReadOutcome.Refused(Reason reason)) {
-                call.execute(() -> onError.accept(EtcdError.of(reason)));
-            } else {
-                call.execute(onReady);
-            }
-        });
+        Consumer<ReadOutcome> resume =
+                outcome -> {
+                    if (outcome instanceof ReadOutcome.Refused(Reason reason)) {
+                        call.execute(() -> onError.accept(EtcdError.of(reason)));
+                    } else {
+                        call.execute(onReady);
+                    }
+                };
+        call.submitToNode(() -> replica.read(resume));
     }
 
     private static void runStep(StreamObserver<?> out, Runnable step) {
@@ -389,7 +392,8 @@ public final class RequestExecutor {
                                 call.execute(() -> out.onError(EtcdError.of(reason).exception()));
                     }
                 };
-        readBatcher.read(call, replica.measureRead(resume));
+        call.enter(Phase.QUEUE);
+        readBatcher.read(call.eventLoop(), call.timer(), replica.measureRead(resume));
     }
 
     /**

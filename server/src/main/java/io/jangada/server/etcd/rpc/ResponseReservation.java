@@ -3,6 +3,7 @@ package io.jangada.server.etcd.rpc;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.jangada.node.internal.timing.Phase;
 import io.jangada.server.memory.CallMemory;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
@@ -46,12 +47,14 @@ public record ResponseReservation(CallContext call, StreamObserver<?> out, Runna
     public void readAgainWith(long bytes) {
         Reservation response = call.memory().response();
         response.clear();
+        call.enter(Phase.QUEUE);
         if (call.memory().resizeOrWait(response, bytes, this::onWaitEnded)) {
             call.execute(readAgain);
         }
     }
 
     private void onWaitEnded(boolean granted) {
+        call.enter(Phase.APPLY);
         call.runInContext(granted ? readAgain : () -> out.onError(exhausted()));
     }
 
