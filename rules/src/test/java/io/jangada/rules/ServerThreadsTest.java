@@ -17,6 +17,7 @@ final class ServerThreadsTest {
                         "etcd.auth.PasswordHasher",
                         "etcd.rpc.StoreReaders",
                         "etcd.watch.WatchDispatcher",
+                        "audit.AuditLog",
                         "peer.HostLookup",
                         // Steps of one call, as asynchronous stages of a future.
                         "console.PeerReports",

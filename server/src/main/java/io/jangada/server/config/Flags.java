@@ -196,7 +196,7 @@ public record Flags(
             if (equals >= 0) {
                 values.put(name, bare.substring(equals + 1));
             } else if (takesNextArgument(
-                    KnownFlags.isSwitch(name) ? spelled : name, arguments, i)) {
+                    KnownFlags.mayLackValue(name) ? spelled : name, arguments, i)) {
                 values.put(name, arguments.get(++i));
             } else {
                 values.put(name, "true");

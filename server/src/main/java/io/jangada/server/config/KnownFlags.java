@@ -91,8 +91,7 @@ final class KnownFlags {
                                     + " --log-outputs.",
                             names(
                                     "logger log-output log-package-levels",
-                                    "log-rotation-config-json warning-apply-duration",
-                                    "warning-unary-request-duration"),
+                                    "log-rotation-config-json"),
                             names("enable-log-rotation debug disable-log-sampling")),
                     new IgnoredGroup(
                             "Tracing and pprof are not supported.",
@@ -145,6 +144,13 @@ final class KnownFlags {
         return IGNORED_SWITCHES.contains(name)
                 || OBSOLETE.contains(name)
                 || supported().anyMatch(flag -> flag.name().equals(name) && flag.isSwitch());
+    }
+
+    /** Whether the flag's {@code experimental-} spelling needs no value, as when it was ignored. */
+    static boolean mayLackValue(String name) {
+        return isSwitch(name)
+                || name.equals(ServerFlags.WARNING_UNARY_REQUEST_DURATION.name())
+                || name.equals(ServerFlags.WARNING_APPLY_DURATION.name());
     }
 
     /** Whether the flag's value is a duration. */

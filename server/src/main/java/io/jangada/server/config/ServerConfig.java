@@ -69,6 +69,8 @@ import java.util.TreeMap;
  * @param userRate the rate limit for each user on this member
  * @param extensiveMetrics whether {@code --metrics=extensive} was given
  * @param log the level, format and outputs of the log
+ * @param audit null if the member has no audit log
+ * @param slowRequests when a request is logged as slow
  * @param warnings one line for each setting that was ignored or adjusted
  */
 public record ServerConfig(
@@ -111,6 +113,8 @@ public record ServerConfig(
         UserRateLimiter.Rate userRate,
         boolean extensiveMetrics,
         LogSettings log,
+        @Nullable AuditConfig audit,
+        SlowRequestConfig slowRequests,
         List<String> warnings) {
     /** The same default as in etcd. */
     public static final long DEFAULT_QUOTA_BYTES = 2L << 30;
@@ -189,6 +193,8 @@ public record ServerConfig(
                         userRate(flags, warnings),
                         hasExtensiveMetrics(flags, warnings),
                         LogSettings.of(flags),
+                        AuditConfig.of(flags, warnings),
+                        SlowRequestConfig.of(flags, warnings),
                         List.copyOf(warnings));
         config.validate(hasMember);
         return config;

@@ -492,6 +492,40 @@ public final class ServerFlags {
             MONITORING
                     .flag("log-outputs", text("LIST"), "stderr")
                     .help("Where to write the log: stderr, stdout or file names.");
+    public static final Flag<Duration> WARNING_UNARY_REQUEST_DURATION =
+            MONITORING
+                    .flag(
+                            "warning-unary-request-duration",
+                            new FlagType<>(FlagType.TIME, SlowRequestConfig::parseThreshold),
+                            "0s")
+                    .help(
+                            "Log each request that takes longer, with where its time went; 0s logs"
+                                    + " none.");
+    public static final Flag<Duration> WARNING_APPLY_DURATION =
+            MONITORING
+                    .flag(
+                            "warning-apply-duration",
+                            new FlagType<>(FlagType.TIME, SlowRequestConfig::parseThreshold),
+                            "0s")
+                    .help("Log each request whose apply phase takes longer; 0s logs none.");
+    public static final Flag<String> AUDIT_LOG_PATH =
+            MONITORING
+                    .flag("audit-log-path", FILE)
+                    .help(
+                            "Write a line of JSON to this file for each change, administrative call"
+                                    + " and refusal. Not in etcd.");
+    public static final Flag<Boolean> AUDIT_LOG_READS =
+            MONITORING
+                    .flag("audit-log-reads", SWITCH, false)
+                    .help("Also write reads and new watchers to the audit log. Not in etcd.");
+    public static final Flag<Long> AUDIT_LOG_MAX_BYTES =
+            MONITORING
+                    .flag("audit-log-max-bytes", inRange("BYTES", 1 << 20, 1L << 40), 100 << 20)
+                    .help("Size at which the audit log is rotated. Not in etcd.");
+    public static final Flag<Long> AUDIT_LOG_MAX_FILES =
+            MONITORING
+                    .flag("audit-log-max-files", inRange("COUNT", 2, 1000), 10)
+                    .help("Number of audit log files to keep, with the current one. Not in etcd.");
 
     /** Not supported, but a new member looks for etcd's files there. */
     public static final Flag<String> WAL_DIR = new Flag<>("wal-dir", text("DIR"), "", "", "");

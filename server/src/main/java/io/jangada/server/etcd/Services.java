@@ -5,6 +5,8 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.server.audit.AuditInterceptor;
+import io.jangada.server.audit.AuditLog;
 import io.jangada.server.config.SecurityConfig;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.etcd.maintenance.ReflectionService;
@@ -24,6 +26,10 @@ import io.jangada.server.etcd.rpc.UserRateLimiter;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.metrics.GrpcMetricsInterceptor;
+import io.jangada.server.metrics.PrometheusWriter;
+import io.jangada.server.slowlog.SlowRequestLog;
+
+import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,13 +45,21 @@ public final class Services {
     private final List<ServerInterceptor> interceptors;
     private final RequestExecutor executor;
     private final ReadinessGate readinessGate;
+    private final @Nullable AuditLog audit;
+    private final @Nullable SlowRequestLog slowRequests;
 
     public Services(
             ServerConfig config,
             RequestExecutor executor,
             Supplier<AuthStore> auth,
             AuthTokens tokens,
+            @Nullable AuditLog audit,
             List<ServerServiceDefinition> services) {
+        this.audit = audit;
+        slowRequests =
+                config.slowRequests().isEnabled()
+                        ? new SlowRequestLog(config.slowRequests())
+                        : null;
         List<ServerServiceDefinition> bound = new ArrayList<>(services);
         bound.addAll(ReflectionService.of(bound));
         this.executor = executor;
@@ -57,7 +71,7 @@ public final class Services {
                                 .toList(),
                         config.extensiveMetrics());
         readinessGate = new ReadinessGate(executor.replica());
-        interceptors = interceptors(config, auth, tokens);
+        interceptors = withLogs(interceptors(config, auth, tokens), auth);
         definitions =
                 bound.stream()
                         .map(service -> ServerInterceptors.intercept(service, interceptors))
@@ -90,6 +104,37 @@ public final class Services {
                 new SessionInterceptor(),
                 new DeadlineInterceptor(),
                 callCounter);
+    }
+
+    /**
+     * The logs come first, so that they see every refusal. A log that is off adds no interceptor.
+     */
+    private List<ServerInterceptor> withLogs(
+            List<ServerInterceptor> gates, Supplier<AuthStore> auth) {
+        List<ServerInterceptor> all = new ArrayList<>(gates);
+        if (slowRequests != null) {
+            all.addFirst(slowRequests.atService());
+            all.add(slowRequests);
+        }
+        if (audit != null) {
+            all.add(new AuditInterceptor(audit, () -> auth.get().isEnabled()));
+        }
+        return List.copyOf(all);
+    }
+
+    /** Returns null if the member has no audit log. */
+    public @Nullable AuditLog audit() {
+        return audit;
+    }
+
+    /** Writes the metrics of the audit log and of slow requests, as far as those are on. */
+    public void writeLogMetrics(PrometheusWriter out) {
+        if (audit != null) {
+            audit.write(out);
+        }
+        if (slowRequests != null) {
+            slowRequests.write(out);
+        }
     }
 
     /** Returns the metrics of all calls. */

@@ -1,6 +1,9 @@
 package io.jangada.server.frontend;
 
+import io.grpc.ServerMethodDefinition;
 import io.jangada.server.admission.AdmissionController;
+import io.jangada.server.audit.AuditLog;
+import io.jangada.server.audit.RefusalAuditor;
 import io.jangada.server.config.HttpConfig;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
@@ -17,6 +20,7 @@ import io.jangada.server.http.ConnectionTable;
 import io.jangada.server.http.FileDescriptorBudget;
 import io.jangada.server.http.HttpHandler;
 import io.jangada.server.http.HttpServer;
+import io.jangada.server.http.RefusalListener;
 import io.jangada.server.http.RouteHandler;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.tls.SslHandlerFactory;
@@ -46,9 +50,11 @@ public final class ClientFrontend implements AutoCloseable {
 
     private final ServerConfig config;
     private final ConnectionTable connections;
+    private final RefusalListener refusals;
     private final List<HttpServer> servers = new ArrayList<>();
 
-    private ClientFrontend(ServerConfig config, MemoryAccount memory) {
+    private ClientFrontend(ServerConfig config, MemoryAccount memory, RefusalListener refusals) {
+        this.refusals = refusals;
         this.connections = new ConnectionTable(memory);
         this.config = config;
     }
@@ -82,7 +88,13 @@ public final class ClientFrontend implements AutoCloseable {
         ServerReadiness readiness = services.executor().replica().readiness();
         ConnectionSteering steering =
                 new ConnectionSteering(readiness::turnsClientsAway, readiness::isStarting);
-        ClientFrontend frontend = new ClientFrontend(config, services.executor().memory());
+        AuditLog audit = services.audit();
+        RefusalListener refusals =
+                audit == null
+                        ? RefusalListener.NONE
+                        : new RefusalAuditor(audit, path -> methodAt(path, grpc, gateway));
+        ClientFrontend frontend =
+                new ClientFrontend(config, services.executor().memory(), refusals);
         try {
             frontend.serve("listen-client-urls", config.listenClientUrls(), grpc, steering);
             frontend.serve("listen-client-http-urls", httpUrls, http, ConnectionSteering.NONE);
@@ -96,6 +108,20 @@ public final class ClientFrontend implements AutoCloseable {
             throw refused;
         }
         return frontend;
+    }
+
+    /** Returns the name of the method at a path of gRPC, of the gateway or of the console. */
+    private static @Nullable String methodAt(String path, GrpcHandler grpc, JsonGateway gateway) {
+        if (grpc.hasMethodAt(path)) {
+            return path.substring(1);
+        }
+        String consoleApi = ConsoleRoutes.PATH + "/api/";
+        ServerMethodDefinition<?, ?> method =
+                gateway.methodAt(
+                        path.startsWith(consoleApi)
+                                ? "/v3/" + path.substring(consoleApi.length())
+                                : path);
+        return method == null ? null : method.getMethodDescriptor().getFullMethodName();
     }
 
     /**
@@ -138,7 +164,8 @@ public final class ClientFrontend implements AutoCloseable {
                                 config.keepaliveInterval(),
                                 steering),
                         connections,
-                        handler);
+                        handler,
+                        refusals);
         servers.add(server);
         try {
             for (HttpServer.Port port : ports(flag, urls)) {

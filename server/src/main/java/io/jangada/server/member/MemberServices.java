@@ -20,6 +20,7 @@ import io.jangada.node.Readiness;
 import io.jangada.node.Stop;
 import io.jangada.server.admission.AdmissionController;
 import io.jangada.server.archive.BackupStatus;
+import io.jangada.server.audit.AuditLog;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.console.ClusterStateReader;
@@ -88,6 +89,7 @@ final class MemberServices implements AutoCloseable {
     private final Services services;
     private final ClientFrontend frontend;
     private final @Nullable ContinuousBackup backup;
+    private final @Nullable AuditLog audit;
     private volatile boolean ready;
     private volatile boolean stopping;
 
@@ -103,6 +105,7 @@ final class MemberServices implements AutoCloseable {
             throws StartupException {
         this.state = state;
         this.replica = replica;
+        audit = config.audit() == null ? null : AuditLog.open(config.audit(), state.memory);
         GrpcTransport transport = host.transport();
         housekeeping = new Housekeeping(config, state, replica, stop, this::followReadiness);
         leaseRenewals =
@@ -136,6 +139,7 @@ final class MemberServices implements AutoCloseable {
                                     state.store.database()::auth));
         } catch (StartupException refused) {
             stopBackgroundWork();
+            closeAudit();
             stopBackup();
             throw refused;
         }
@@ -190,7 +194,7 @@ final class MemberServices implements AutoCloseable {
                         SessionGrpc.bindService(new SessionService(executor)),
                         KeysGrpc.bindService(new KeysService(executor)),
                         health.bindService());
-        return new Services(config, executor, auth, state.tokens, all);
+        return new Services(config, executor, auth, state.tokens, audit, all);
     }
 
     private MemberMetrics metrics(
@@ -216,6 +220,7 @@ final class MemberServices implements AutoCloseable {
                                                         + peers.queuedBytes())
                                 ::write,
                         new BackupMetrics(this::backupStatus)::write,
+                        services::writeLogMetrics,
                         services.callCounter()::write));
     }
 
@@ -314,7 +319,14 @@ final class MemberServices implements AutoCloseable {
     public void close() {
         stopBackgroundWork();
         frontend.close();
+        closeAudit();
         stopBackup();
+    }
+
+    private void closeAudit() {
+        if (audit != null) {
+            audit.close();
+        }
     }
 
     private void stopBackup() {

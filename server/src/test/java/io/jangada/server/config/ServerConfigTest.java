@@ -290,7 +290,7 @@ final class ServerConfigTest {
                                 "--experimental-memory-mlock",
                                 "--experimental-downgrade-check-time=5s",
                                 "--socket-reuse-port",
-                                "--warning-unary-request-duration",
+                                "--wait-cluster-ready-timeout",
                                 "1s",
                                 "--client-cert-file=a"),
                         Map.of("ETCD_MAX_SNAPSHOTS", "6", "ETCD_NO_SUCH", "x"));
@@ -304,7 +304,7 @@ final class ServerConfigTest {
                         "--max-snapshots is accepted and has no effect",
                         "--pre-vote is accepted and has no effect",
                         "--socket-reuse-port is accepted and has no effect",
-                        "--warning-unary-request-duration is accepted and has no effect");
+                        "--wait-cluster-ready-timeout is accepted and has no effect");
     }
 
     @Test

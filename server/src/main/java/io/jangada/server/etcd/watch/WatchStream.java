@@ -210,6 +210,7 @@ final class WatchStream
         } else if (!watcherMemory.tryAdd(WatchSubscription.heapBytes(span))) {
             refusal = EtcdError.asGoStatusText(OpenCalls.noRoom(call));
         }
+        call.reportStreamRequest(request, refusal);
         if (refusal != null) {
             send(
                     responseBuilder(NO_WATCH_ID, revision)

@@ -1,0 +1,235 @@
+package io.jangada.server.slowlog;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.jangada.node.internal.timing.Phase;
+import io.jangada.server.audit.RequestSummary;
+import io.jangada.server.config.SlowRequestConfig;
+import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.server.etcd.rpc.RequestTimer;
+import io.jangada.server.log.UserText;
+import io.jangada.server.metrics.PrometheusWriter;
+
+import org.jspecify.annotations.Nullable;
+
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Times each unary call from its headers until the socket has taken its response, and logs the slow
+ * ones. It must precede the interceptors that hold calls back. Thread-safe.
+ */
+public final class SlowRequestLog implements ServerInterceptor {
+    private static final System.Logger LOG = System.getLogger(SlowRequestLog.class.getName());
+
+    static final int LINES_PER_WINDOW = 5;
+    static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** These wait for another client by design. */
+    private static final Set<String> UNTIMED =
+            Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
+
+    private final long totalNanosMax;
+    private final long applyNanosMax;
+    private final LongSupplier nanoClock;
+    private final Consumer<String> output;
+    private final LongAdder slowRequests = new LongAdder();
+
+    // Guarded by this.
+    private long windowEndNanos;
+    private int linesInWindow;
+    private long suppressed;
+
+    public SlowRequestLog(SlowRequestConfig config) {
+        this(config, System::nanoTime, line -> LOG.log(System.Logger.Level.WARNING, line));
+    }
+
+    SlowRequestLog(SlowRequestConfig config, LongSupplier nanoClock, Consumer<String> output) {
+        this.totalNanosMax = nanosOrNever(config.total());
+        this.applyNanosMax = nanosOrNever(config.apply());
+        this.nanoClock = nanoClock;
+        this.output = output;
+        this.windowEndNanos = nanoClock.getAsLong();
+    }
+
+    private static long nanosOrNever(Duration threshold) {
+        return threshold.isPositive() ? threshold.toNanos() : Long.MAX_VALUE;
+    }
+
+    private static boolean isTimed(MethodDescriptor<?, ?> method) {
+        return method.getType() == MethodDescriptor.MethodType.UNARY
+                && !UNTIMED.contains(method.getFullMethodName());
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
+        if (!isTimed(call.getMethodDescriptor())) {
+            return next.startCall(call, metadata);
+        }
+        TimedCall<Q, A> timed = new TimedCall<>(call, CallContext.current());
+        timed.start();
+        return new SimpleForwardingServerCallListener<>(next.startCall(timed, metadata)) {
+            @Override
+            public void onMessage(Q request) {
+                timed.onRequest(request);
+                super.onMessage(request);
+            }
+        };
+    }
+
+    /**
+     * Returns the interceptor that must be the last before the services. It ends a call's first
+     * wait.
+     */
+    public ServerInterceptor atService() {
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
+                CallContext context = CallContext.current();
+                return new SimpleForwardingServerCallListener<>(next.startCall(call, metadata)) {
+                    @Override
+                    public void onHalfClose() {
+                        context.enter(Phase.APPLY);
+                        super.onHalfClose();
+                    }
+                };
+            }
+        };
+    }
+
+    private final class TimedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+        private final CallContext context;
+        private volatile Status.Code code = Status.Code.CANCELLED;
+
+        // Owned by the event loop.
+        private RequestTimer timer = new RequestTimer(nanoClock);
+        private @Nullable RequestSummary request;
+
+        TimedCall(ServerCall<Q, A> call, CallContext context) {
+            super(call);
+            this.context = context;
+        }
+
+        void start() {
+            context.setTimer(timer);
+            context.whenEnded(this::onEnded);
+        }
+
+        void onRequest(Object message) {
+            // A client may open a WebSocket long before it has a request.
+            if (request == null && context.transport().equals("websocket")) {
+                timer = new RequestTimer(nanoClock);
+                context.setTimer(timer);
+            }
+            request = RequestSummary.of(message);
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            code = status.getCode();
+            context.enter(Phase.SENDING);
+            super.close(status, trailers);
+        }
+
+        private void onEnded() {
+            if (request == null && code == Status.Code.CANCELLED) {
+                return; // The client has left before it made a request.
+            }
+            if (timer.stop() > totalNanosMax || timer.nanosIn(Phase.APPLY) > applyNanosMax) {
+                slowRequests.increment();
+                if (admitLine(context)) {
+                    output.accept(describe());
+                }
+            }
+        }
+
+        private String describe() {
+            StringBuilder line =
+                    new StringBuilder("slow request: ")
+                            .append(getMethodDescriptor().getFullMethodName())
+                            .append(" took ")
+                            .append(describePhases(timer))
+                            .append("; code ")
+                            .append(code)
+                            .append(", from ")
+                            .append(context.clientAddress().getHostAddress());
+            if (!context.userName().isEmpty()) {
+                line.append(", user ").append(UserText.quote(context.userName()));
+            }
+            String keys = request == null ? "" : request.describeKeys();
+            return keys.isEmpty() ? line.toString() : line + ", " + keys;
+        }
+    }
+
+    /** Rounds the running sum instead of each phase, so that the printed phases add up too. */
+    private static String describePhases(RequestTimer timer) {
+        List<String> parts = new ArrayList<>();
+        long nanos = 0;
+        long micros = 0;
+        for (Phase phase : Phase.values()) {
+            nanos += timer.nanosIn(phase);
+            long next = TimeUnit.NANOSECONDS.toMicros(nanos);
+            parts.add(phase.name().toLowerCase(Locale.ROOT) + " " + millis(next - micros));
+            micros = next;
+        }
+        return millis(micros) + " (" + String.join(", ", parts) + ")";
+    }
+
+    private static String millis(long micros) {
+        return BigDecimal.valueOf(micros, 3) + " ms";
+    }
+
+    /** The first line that is suppressed schedules the count, for the end of its window. */
+    private synchronized boolean admitLine(CallContext call) {
+        long now = nanoClock.getAsLong();
+        if (now - windowEndNanos >= 0) {
+            reportSuppressed();
+            windowEndNanos = now + WINDOW_NANOS;
+            linesInWindow = 0;
+        }
+        if (linesInWindow < LINES_PER_WINDOW) {
+            linesInWindow++;
+            return true;
+        }
+        if (suppressed++ == 0) {
+            Future<?> _ =
+                    call.eventLoop()
+                            .schedule(
+                                    this::reportSuppressed,
+                                    windowEndNanos - now,
+                                    TimeUnit.NANOSECONDS);
+        }
+        return false;
+    }
+
+    private synchronized void reportSuppressed() {
+        if (suppressed > 0) {
+            output.accept("suppressed " + suppressed + " more slow requests");
+            suppressed = 0;
+        }
+    }
+
+    public void write(PrometheusWriter out) {
+        out.counter(
+                "jangada_slow_requests_total",
+                "Requests that were slow, including those whose line was suppressed.",
+                slowRequests.sum());
+    }
+}
