@@ -15,9 +15,14 @@ public final class BackupTargets {
      * @throws IllegalArgumentException if the location is malformed; the message says why
      */
     public static BackupTarget open(String location, @Nullable Path dataDir) {
+        if (location.startsWith(S3Location.SCHEME)) {
+            return new S3Target(S3Location.parse(location));
+        }
         if (location.isBlank() || location.contains("://")) {
+            // The rest of a URL may hold a password.
             throw new IllegalArgumentException(
-                    "\"" + location + "\" is neither a directory nor s3://BUCKET/PREFIX");
+                    "\"%s\" is neither a directory nor s3://BUCKET/PREFIX"
+                            .formatted(location.replaceFirst("(?s)://.*", "://...")));
         }
         return new DirectoryTarget(Path.of(location), dataDir);
     }
