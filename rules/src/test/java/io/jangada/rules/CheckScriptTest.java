@@ -75,7 +75,8 @@ final class CheckScriptTest {
                         "npm",
                         "shellcheck",
                         "kube-apiserver",
-                        "kubectl")) {
+                        "kubectl",
+                        "weed")) {
             sandbox.command(tool, "");
         }
         fakeMavenReports("surefire", "tests=\"7\" errors=\"0\" skipped=\"2\" failures=\"0\"");

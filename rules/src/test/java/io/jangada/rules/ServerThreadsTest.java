@@ -20,6 +20,7 @@ final class ServerThreadsTest {
                         "audit.AuditLog",
                         "peer.HostLookup",
                         // Steps of one call, as asynchronous stages of a future.
+                        "archive.S3Connection",
                         "console.PeerReports",
                         "etcd.maintenance.MaintenanceService",
                         "etcd.session.SessionService",

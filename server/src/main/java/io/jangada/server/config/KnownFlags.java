@@ -93,14 +93,7 @@ final class KnownFlags {
                                     "logger log-output log-package-levels",
                                     "log-rotation-config-json"),
                             names("enable-log-rotation debug disable-log-sampling")),
-                    new IgnoredGroup(
-                            "Tracing and pprof are not supported.",
-                            names(
-                                    "distributed-tracing-address",
-                                    "distributed-tracing-service-name",
-                                    "distributed-tracing-instance-id",
-                                    "distributed-tracing-sampling-rate"),
-                            names("enable-distributed-tracing enable-pprof")),
+                    new IgnoredGroup("pprof is not supported.", names(), names("enable-pprof")),
                     new IgnoredGroup(
                             "Jangada has no such setting.",
                             names(
@@ -149,6 +142,7 @@ final class KnownFlags {
     /** Whether the flag's {@code experimental-} spelling needs no value, as when it was ignored. */
     static boolean mayLackValue(String name) {
         return isSwitch(name)
+                || name.startsWith("distributed-tracing-")
                 || name.equals(ServerFlags.WARNING_UNARY_REQUEST_DURATION.name())
                 || name.equals(ServerFlags.WARNING_APPLY_DURATION.name());
     }

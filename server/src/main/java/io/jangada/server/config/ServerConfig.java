@@ -68,6 +68,7 @@ import java.util.TreeMap;
  * @param bcryptCost the base-2 logarithm of the number of bcrypt rounds
  * @param userRate the rate limit for each user on this member
  * @param extensiveMetrics whether {@code --metrics=extensive} was given
+ * @param tracing null if tracing is off
  * @param log the level, format and outputs of the log
  * @param audit null if the member has no audit log
  * @param slowRequests when a request is logged as slow
@@ -112,6 +113,7 @@ public record ServerConfig(
         int bcryptCost,
         UserRateLimiter.Rate userRate,
         boolean extensiveMetrics,
+        @Nullable TracingConfig tracing,
         LogSettings log,
         @Nullable AuditConfig audit,
         SlowRequestConfig slowRequests,
@@ -192,6 +194,7 @@ public record ServerConfig(
                         flags.get(ServerFlags.BCRYPT_COST, warnings).intValue(),
                         userRate(flags, warnings),
                         hasExtensiveMetrics(flags, warnings),
+                        TracingConfig.of(flags, warnings),
                         LogSettings.of(flags),
                         AuditConfig.of(flags, warnings),
                         SlowRequestConfig.of(flags, warnings),

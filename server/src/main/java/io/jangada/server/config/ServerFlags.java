@@ -54,10 +54,21 @@ public final class ServerFlags {
     private static final Group TLS = new Group("Client TLS");
     private static final Group PEER_TLS = new Group("Peer TLS");
     private static final Group MONITORING = new Group("Logging and metrics");
+    private static final Group TRACING = new Group("Tracing");
 
     /** The sections of the help, in order. */
     public static final List<Group> GROUPS =
-            List.of(MEMBER, CLUSTER, LIMITS, BACKUP, HTTP, AUTH, TLS, PEER_TLS, MONITORING);
+            List.of(
+                    MEMBER,
+                    CLUSTER,
+                    LIMITS,
+                    BACKUP,
+                    HTTP,
+                    AUTH,
+                    TLS,
+                    PEER_TLS,
+                    MONITORING,
+                    TRACING);
 
     public static final Flag<String> CONFIG_FILE =
             MEMBER.flag("config-file", FILE)
@@ -526,6 +537,26 @@ public final class ServerFlags {
             MONITORING
                     .flag("audit-log-max-files", inRange("COUNT", 2, 1000), 10)
                     .help("Number of audit log files to keep, with the current one. Not in etcd.");
+    public static final Flag<Boolean> ENABLE_DISTRIBUTED_TRACING =
+            TRACING.flag("enable-distributed-tracing", SWITCH, false)
+                    .help("Send OpenTelemetry traces of client calls to a collector.");
+    public static final Flag<String> DISTRIBUTED_TRACING_ADDRESS =
+            TRACING.flag("distributed-tracing-address", text("HOST:PORT"), "localhost:4317")
+                    .help("Address of the collector, for OTLP over gRPC without TLS.");
+    public static final Flag<String> DISTRIBUTED_TRACING_SERVICE_NAME =
+            TRACING.flag("distributed-tracing-service-name", text("NAME"), "etcd")
+                    .help("Service name in the traces. Give all members the same.");
+    public static final Flag<String> DISTRIBUTED_TRACING_INSTANCE_ID =
+            TRACING.flag("distributed-tracing-instance-id", text("ID"))
+                    .help("Instance ID in the traces. Give each member its own.");
+    public static final Flag<Long> DISTRIBUTED_TRACING_SAMPLING_RATE =
+            TRACING.flag(
+                            "distributed-tracing-sampling-rate",
+                            inRange("COUNT", 0, TracingConfig.MILLION),
+                            0)
+                    .help(
+                            "Calls to trace in a million that belong to no trace. A call that"
+                                    + " belongs to one is traced if its caller samples it.");
 
     /** Not supported, but a new member looks for etcd's files there. */
     public static final Flag<String> WAL_DIR = new Flag<>("wal-dir", text("DIR"), "", "", "");

@@ -54,7 +54,8 @@ public final class Services {
             Supplier<AuthStore> auth,
             AuthTokens tokens,
             @Nullable AuditLog audit,
-            List<ServerServiceDefinition> services) {
+            List<ServerServiceDefinition> services,
+            List<ServerInterceptor> outermost) {
         this.audit = audit;
         slowRequests =
                 config.slowRequests().isEnabled()
@@ -71,7 +72,8 @@ public final class Services {
                                 .toList(),
                         config.extensiveMetrics());
         readinessGate = new ReadinessGate(executor.replica());
-        interceptors = withLogs(interceptors(config, auth, tokens), auth);
+        interceptors = new ArrayList<>(withLogs(interceptors(config, auth, tokens), auth));
+        interceptors.addAll(outermost);
         definitions =
                 bound.stream()
                         .map(service -> ServerInterceptors.intercept(service, interceptors))

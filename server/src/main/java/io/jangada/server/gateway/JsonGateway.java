@@ -29,11 +29,12 @@ public final class JsonGateway implements RouteHandler {
     /** etcd's gateway forwards every header with this prefix. The services read only a few. */
     private static final String METADATA_PREFIX = "grpc-metadata-";
 
-    private static final List<Metadata.Key<String>> SESSION_HEADERS =
+    private static final List<Metadata.Key<String>> CONTEXT_HEADERS =
             List.of(
                     SessionMetadata.SESSION,
                     SessionMetadata.SEQUENCE,
-                    SessionMetadata.FIRST_INCOMPLETE);
+                    SessionMetadata.FIRST_INCOMPLETE,
+                    textKey("traceparent"));
 
     private static final List<String> FORWARDED_HEADERS =
             List.of(
@@ -127,11 +128,13 @@ public final class JsonGateway implements RouteHandler {
                 .start(untyped.getServerCallHandler(), metadata);
     }
 
-    /** Returns new metadata with the gateway's marker and the request's session headers. */
+    /**
+     * Returns new metadata with the gateway's marker and the request's session and trace headers.
+     */
     static Metadata newGatewayMetadata(HttpExchange exchange) {
         Metadata metadata = new Metadata();
         metadata.put(CallContext.GATEWAY_MARKER, "application/json");
-        for (Metadata.Key<String> key : SESSION_HEADERS) {
+        for (Metadata.Key<String> key : CONTEXT_HEADERS) {
             for (String name : List.of(METADATA_PREFIX + key.name(), key.name())) {
                 exchange.headers()
                         .getAll(name)

@@ -60,6 +60,7 @@ import io.jangada.server.monitor.MemberMetrics;
 import io.jangada.server.monitor.MemoryMetrics;
 import io.jangada.server.monitor.PeerMetrics;
 import io.jangada.server.monitor.StoreMetrics;
+import io.jangada.server.tracing.Tracing;
 import io.jangada.transport.GrpcTransport;
 
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,7 @@ final class MemberServices implements AutoCloseable {
     private final ClientFrontend frontend;
     private final @Nullable ContinuousBackup backup;
     private final @Nullable AuditLog audit;
+    private final @Nullable Tracing tracing;
     private volatile boolean ready;
     private volatile boolean stopping;
 
@@ -118,6 +120,7 @@ final class MemberServices implements AutoCloseable {
                         Duration.ofMillis(config.electionMillis()));
         PeerReports peerReports = new PeerReports(replica, transport::ask, state.clock::now);
         transport.setRequestHandler(peerReports.answerBefore(leaseRenewals::handlePeerRequest));
+        tracing = config.tracing() == null ? null : new Tracing(config.tracing());
         services = services(config, host, timeout);
         backup = ContinuousBackup.of(config, host, state, replica, () -> ready);
         DurationHistogram walWriteLatency = measureWalWrites(replica.node());
@@ -139,8 +142,7 @@ final class MemberServices implements AutoCloseable {
                                     state.store.database()::auth));
         } catch (StartupException refused) {
             stopBackgroundWork();
-            closeAudit();
-            stopBackup();
+            closeOptionalParts();
             throw refused;
         }
         housekeeping.onListening(
@@ -194,7 +196,14 @@ final class MemberServices implements AutoCloseable {
                         SessionGrpc.bindService(new SessionService(executor)),
                         KeysGrpc.bindService(new KeysService(executor)),
                         health.bindService());
-        return new Services(config, executor, auth, state.tokens, audit, all);
+        return new Services(
+                config,
+                executor,
+                auth,
+                state.tokens,
+                audit,
+                all,
+                tracing == null ? List.of() : List.of(tracing.interceptor()));
     }
 
     private MemberMetrics metrics(
@@ -319,19 +328,19 @@ final class MemberServices implements AutoCloseable {
     public void close() {
         stopBackgroundWork();
         frontend.close();
-        closeAudit();
-        stopBackup();
+        closeOptionalParts();
     }
 
-    private void closeAudit() {
+    /** These outlive the frontend, so that they get the last calls. */
+    private void closeOptionalParts() {
         if (audit != null) {
             audit.close();
         }
-    }
-
-    private void stopBackup() {
         if (backup != null) {
             backup.close();
+        }
+        if (tracing != null) {
+            tracing.close();
         }
     }
 }
