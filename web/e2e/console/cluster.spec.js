@@ -1,3 +1,5 @@
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { Cluster } from './cluster.js';
 import { button, confirm, expect, expectAccessible, memberRow, open, region, SCRIPT_TAG, test } from './fixtures.js';
 
@@ -5,7 +7,8 @@ import { button, confirm, expect, expectAccessible, memberRow, open, region, SCR
 test.describe.configure({ mode: 'serial' });
 
 let cluster;
-test.beforeAll(() => (cluster = new Cluster()).start(['a', 'b', SCRIPT_TAG]));
+const backupTarget = () => join(cluster.directory, 'backups');
+test.beforeAll(() => (cluster = new Cluster()).start(['a', 'b', SCRIPT_TAG], [`--backup-to=${backupTarget()}`]));
 test.afterAll(() => cluster.stop());
 
 async function roles() {
@@ -53,6 +56,50 @@ test('a member with damaged entries shows it in its health', async ({ page }) =>
 
   await expect(memberRow(page, follower.name)).toContainText('Damaged');
   await expect(region(page, 'Maintenance')).toContainText(/2 damaged, 5 repaired · scrub passes: \d/);
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
+});
+
+test('shows the memory account by kind', async ({ page }) => {
+  const [leader] = await roles();
+  await open(page, leader);
+
+  await expect(region(page, 'Memory')).toContainText(/of this member's [\d.]+ [MG]iB in use.*connections\s*[1-9][\d.]* KiB of [\d.]+ [MG]iB/s);
+  await expect(region(page, 'Memory').getByRole('progressbar')).toHaveCount(10);
+});
+
+test('a follower shows the age of the backup, its failure and its recovery', async ({ page }) => {
+  const [leader, follower] = await roles();
+  const { revision } = (await leader.put('saved', '1')).header;
+  await open(page, follower);
+  const maintenance = region(page, 'Maintenance');
+  await expect(maintenance).toContainText(new RegExp(`Up to date · restores up to revision ${revision} of .* · last full backup \\d.* ago`));
+  await expect(maintenance).toContainText(`${leader.name} uploads to ${backupTarget()}`);
+
+  renameSync(backupTarget(), `${backupTarget()}.away`);
+  writeFileSync(backupTarget(), 'not a directory');
+  await leader.put('saved', '2');
+  await expect(page.getByRole('alert')).toContainText(/The continuous backup is failing on .*failed/s);
+  await expect(maintenance).toContainText('s behind');
+
+  rmSync(backupTarget());
+  renameSync(`${backupTarget()}.away`, backupTarget());
+  await expect(maintenance).toContainText('Up to date');
+  await expect(page.getByRole('alert')).toHaveCount(0);
+});
+
+test('says when the backup is more than 10 s behind, or the leader has no target', async ({ page }) => {
+  const [, follower] = await roles();
+  let edit = (report) => Object.assign(report.backup, { lagMillis: '75000' });
+  await page.route('**/api/state', async (route) => {
+    const state = await (await route.fetch()).json();
+    state.members.filter((member) => member.report?.role === 'LEADER').forEach((member) => edit(member.report));
+    await route.fulfill({ json: state });
+  });
+  await open(page, follower);
+  await expect(page.getByRole('main')).toContainText('The continuous backup is 1 min 15 s behind.');
+
+  edit = (report) => delete report.backup;
+  await expect(page.getByRole('alert')).toContainText(/The continuous backup has stopped.*has no --backup-to/s);
   await page.unrouteAll({ behavior: 'ignoreErrors' });
 });
 
@@ -126,6 +173,29 @@ test('promotes and removes a member, but not when the dialog is cancelled', asyn
   await learner.kill();
 });
 
+test('re-admits a member that has lost its data', async ({ page }) => {
+  const [leader, wiped, other] = await roles();
+  await open(page, leader);
+  await expect(memberRow(page, wiped.name)).toContainText('Healthy');
+  await expect(page.getByRole('button', { name: 'Re-admit' })).toHaveCount(0);
+  await wiped.kill();
+  rmSync(wiped.dataDirectory, { recursive: true });
+  await expect(wiped.start('--initial-cluster-state=existing')).rejects.toThrow('has lost its data');
+
+  // The member exits at its first refusal, which may come from either peer.
+  const state = await (await page.request.post(`${leader.url}/console/api/state`, { headers: { 'jangada-console': '1' }, data: {} })).json();
+  if (!state.members.some((member) => member.refused)) await open(page, other);
+  await expect(memberRow(page, wiped.name)).toContainText('Refused');
+  await button(page, `Re-admit: ${wiped.name}`).click();
+  await expect(page.getByRole('dialog')).toContainText(/lost votes and acknowledged writes.*Stop every other copy/s);
+  await confirm(page, 'Re-admit');
+
+  await wiped.start('--initial-cluster-state=existing');
+  await expect(memberRow(page, wiped.name)).toContainText(/Follower.*Healthy/s);
+  await expect(page.getByRole('button', { name: 'Re-admit' })).toHaveCount(0);
+  expect((await wiped.get('load')).value.toString()).toBe('x');
+});
+
 test('shows the new leader after a kill, and stays useful without a quorum', async ({ page }) => {
   const [leader, viewer, other] = await roles();
   await open(page, viewer);
@@ -141,7 +211,7 @@ test('shows the new leader after a kill, and stays useful without a quorum', asy
   await other.kill();
   await page.reload();
   await expect(page.getByRole('main')).toContainText(/No quorum\s*1 of 3 voters respond/);
-  await expect(page.getByRole('alert')).toContainText(`${viewer.name} knows no leader`);
+  await expect(page.getByRole('alert').first()).toContainText(`${viewer.name} knows no leader`);
   await expect(page.getByRole('main')).toContainText(`${viewer.name} is not ready: no leader is known`);
   await expectAccessible(page);
   await page.getByRole('link', { name: 'Keys' }).click();

@@ -264,6 +264,47 @@ test('a search for deleted versions ends when the user leaves the view', async (
   await Promise.all([page.waitForEvent('requestfailed', { predicate: isSearch, timeout: 10_000 }), page.getByRole('link', { name: 'Cluster' }).click()]);
 });
 
+test('restores an earlier version as a new write, unless the key has changed meanwhile', async ({ page }) => {
+  const bytes = Buffer.from([0, 255, 10]);
+  const { revision } = (await member.put('undo', bytes)).header;
+  await member.put('undo', 'mistake');
+  await open(page, member, 'keys', { key: 'undo' });
+
+  await button(page, `Restore revision ${revision}`).click();
+  await member.put('undo', 'meanwhile');
+  await button(page.getByRole('dialog'), 'Restore').click();
+  await expect(page.getByRole('dialog')).toContainText('the key has changed since you opened this dialog');
+  expect(await stored('undo')).toBe('meanwhile');
+  await button(page, 'Cancel').click();
+
+  await expect(value(page)).toHaveText('meanwhile');
+  await expect(region(page, 'History').getByRole('button', { name: 'Restore' })).toHaveCount(2);
+  await button(page, `Restore revision ${revision}`).click();
+  await confirm(page, 'Restore');
+  expect(await member.get('undo')).toMatchObject({ value: bytes, version: '4' });
+});
+
+test('restores a version with its lease, and says when that is gone', async ({ page }) => {
+  const lease = (await member.call('lease/grant', { TTL: 600 })).ID;
+  const { revision } = (await member.put('leased-once', 'held', lease)).header;
+  await member.put('leased-once', 'free');
+  await open(page, member, 'keys', { key: 'leased-once' });
+  await button(page, `Restore revision ${revision}`).click();
+  await confirm(page, 'Restore');
+  expect((await member.get('leased-once')).lease).toBe(lease);
+
+  await member.call('lease/revoke', { ID: lease });
+  await expect(region(page, 'Key')).toContainText('This key does not exist');
+  await button(page, 'Search for deleted versions').click();
+  await button(page, `Restore revision ${revision}`).click();
+  await button(page.getByRole('dialog'), 'Restore').click();
+  await expect(page.getByRole('dialog')).toContainText('has expired or was revoked, so nothing was written');
+  await page.getByLabel('Restore without a lease').check();
+  await confirm(page, 'Restore');
+  const restored = await member.get('leased-once');
+  expect([restored.value.toString(), restored.lease]).toEqual(['held', undefined]);
+});
+
 test('shows the history across a deletion, and then back to a compaction', async ({ page }) => {
   await member.put('story', 'earlier life');
   await member.call('kv/deleterange', { key: base64('story') });
@@ -286,6 +327,52 @@ test('shows the history across a deletion, and then back to a compaction', async
   await page.reload();
   await expect(versions).toHaveText([/chapter 13/, /chapter 12/, /chapter 11/]);
   await expect(region(page, 'History')).toContainText('is compacted');
+});
+
+test('restores the version that a compaction has kept, and refuses an older one', async ({ page }) => {
+  const gone = (await member.put('aged', 'gone')).header.revision;
+  const kept = (await member.put('aged', 'kept')).header.revision;
+  const { revision } = (await member.put('unrelated', '')).header;
+  await member.put('aged', 'now');
+  await open(page, member, 'keys', { key: 'aged' });
+  await button(page, `Restore revision ${gone}`).click();
+  await member.call('kv/compaction', { revision });
+
+  await button(page.getByRole('dialog'), 'Restore').click();
+  await expect(page.getByRole('dialog')).toContainText('has been compacted, so nothing was written');
+  await button(page, 'Cancel').click();
+  await button(page, `Restore revision ${kept}`).click();
+  await confirm(page, 'Restore');
+  expect(await stored('aged')).toBe('kept');
+});
+
+test('the top view ranks prefixes, clients and watchers, and keeps keys as text', async ({ page }) => {
+  const prefix = '<img src=x onerror=alert(1)>/';
+  const watching = new AbortController();
+  const watch = { create_request: { key: base64(prefix), range_end: base64(prefix.replace('/', '0')) } };
+  const events = await fetch(`${member.url}/v3/watch`, { method: 'POST', body: JSON.stringify(watch), signal: watching.signal });
+  const drained = events.body.pipeTo(new WritableStream()).catch(() => {});
+  await member.put('bulk/a/1', 'x'.repeat(20_000));
+  const first = (name) => region(page, name).getByRole('row').nth(1);
+  const underLoad = (check) => expect(async () => {
+    await Promise.all([member.get('bulk/a/1'), ...[1, 2, 3].map((i) => member.put(`${prefix}hot/${i}`, ''))]);
+    await check({ timeout: 100 });
+  }).toPass({ intervals: [50], timeout: 60_000 });
+
+  await open(page, member, 'top');
+  await underLoad(async (briefly) => {
+    await expect(first('Prefixes')).toContainText(`${prefix}hot/`, briefly);
+    await expect(first('Clients')).toContainText(/127\.0\.0\.1\s*[1-9]/, briefly);
+    await expect(first('Watchers')).toContainText(`prefix ${prefix} by 127.0.0.1`, briefly);
+  });
+  await expect(page.locator('main img')).toHaveCount(0);
+  await expectAccessible(page);
+  await button(page, 'bytes').click();
+  await expect(button(page, 'bytes')).toHaveAttribute('aria-pressed', 'true');
+  await button(page, '1').click();
+  await underLoad((briefly) => expect(first('Prefixes').getByRole('link')).toHaveText('bulk/', briefly));
+  watching.abort();
+  await drained;
 });
 
 test('reports a lost connection, keeps the draft, and recovers by itself', async ({ page }) => {

@@ -97,6 +97,8 @@ test.describe('with passwords', () => {
     await signIn(page, 'bob', 'builder');
 
     await expect(region(page, 'Key list')).toContainText(/You may read: no keys.*permission denied/s);
+    await page.getByRole('link', { name: 'Top' }).click();
+    await expect(page.getByRole('main')).toContainText('needs a user with the role root');
     await button(page, 'Sign out').click();
     await expect(page.getByRole('heading', { name: 'Sign in' })).toBeVisible();
   });

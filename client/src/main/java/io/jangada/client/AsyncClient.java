@@ -27,6 +27,7 @@ import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
+import io.jangada.api.jangadapb.ActivityGrpc;
 import io.jangada.api.jangadapb.AdminGrpc;
 import io.jangada.api.jangadapb.KeysGrpc;
 import io.jangada.api.jangadapb.MemberReadmitRequest;
@@ -189,6 +190,23 @@ public final class AsyncClient {
         return client.pinnedTo(endpoint)
                 .async()
                 .call(idempotent(MaintenanceGrpc.getStatusMethod()), request, mapper);
+    }
+
+    /**
+     * Returns the busiest prefixes, clients and watchers of one member. The member counts from the
+     * first call until some seconds after the last, so call again after {@link Activity#untilNext}.
+     * With authentication, only root may call. etcd does not have this call.
+     *
+     * @param endpoint spelled exactly as it was given to the builder
+     * @param depth the folders of a prefix, from 1 to 3
+     * @param limit the entries of each table, from 1 to 100
+     */
+    public CompletableFuture<Activity> activity(
+            String endpoint, Activity.Order order, int depth, int limit) {
+        var request = Activity.request(order, depth, limit);
+        return client.pinnedTo(endpoint)
+                .async()
+                .call(idempotent(ActivityGrpc.getTopMethod()), request, Activity::fromProto);
     }
 
     /** Lists the members of the cluster with a linearizable read. */

@@ -21,6 +21,7 @@ import io.jangada.client.cli.command.LeaseCommands;
 import io.jangada.client.cli.command.LockCommands;
 import io.jangada.client.cli.command.MemberCommands;
 import io.jangada.client.cli.command.SnapshotCommands;
+import io.jangada.client.cli.command.TopCommand;
 import io.jangada.client.cli.command.TxnScriptParser;
 import io.jangada.client.cli.command.WatchCommand;
 import io.jangada.client.cli.mirror.MirrorCommand;
@@ -171,6 +172,9 @@ public final class CommandRunner {
             case "endpoint", "defrag" -> {
                 return runEndpointCommand() ? EXIT_SUCCESS : EXIT_FAILURE;
             }
+            case "top" -> {
+                return top() ? EXIT_SUCCESS : EXIT_FAILURE;
+            }
             case "check" -> {
                 CheckCommands commands =
                         new CheckCommands(
@@ -194,7 +198,7 @@ public final class CommandRunner {
     private boolean acceptsTableFormat() {
         return switch (group) {
             case "member" -> command.equals("list");
-            case "endpoint", "ls", "du" -> true;
+            case "endpoint", "ls", "du", "top" -> true;
             case "check", "compaction", "defrag", "make-mirror", "move-leader", "snapshot" -> true;
             default -> false;
         };
@@ -301,6 +305,15 @@ public final class CommandRunner {
                 }
             }
             return true;
+        }
+    }
+
+    private boolean top() throws InterruptedException {
+        TopCommand top = new TopCommand(flags, settings, console);
+        List<String> endpoints =
+                flags.isEnabled("--cluster") ? clusterEndpoints() : settings.endpoints();
+        try (Client all = connect(endpoints)) {
+            return top.run(all, endpoints);
         }
     }
 

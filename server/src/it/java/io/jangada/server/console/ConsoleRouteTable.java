@@ -18,6 +18,8 @@ public final class ConsoleRouteTable {
         }
         ConsoleApi.OWN_CALLS.forEach((call, equivalent) ->
                 methods.put(ConsoleRoutes.API_PATH + call, equivalent.getFullMethodName()));
+        ConsoleApi.GRPC_CALLS.forEach((call, method) ->
+                methods.put(ConsoleRoutes.API_PATH + call, method.getFullMethodName()));
         return methods;
     }
 }

@@ -36,10 +36,11 @@ enum MethodKind {
                 "AuthEnable AuthDisable UserAdd UserDelete UserChangePassword");
         ADMIN.add("etcdserverpb.Auth", "UserGrantRole UserRevokeRole RoleAdd RoleDelete");
         ADMIN.add("etcdserverpb.Auth", "RoleGrantPermission RoleRevokePermission");
-        ADMIN.add("jangadapb.Admin", "MemberReadmit Top");
+        ADMIN.add("jangadapb.Admin", "MemberReadmit");
         LOGIN.add("etcdserverpb.Auth", "Authenticate");
         READ.add("etcdserverpb.KV", "Range RangeStream");
         READ.add("etcdserverpb.Watch", "Watch");
+        READ.add("jangadapb.Activity", "Top");
         READ.add("etcdserverpb.Lease", "LeaseTimeToLive LeaseLeases");
         READ.add("etcdserverpb.Cluster", "MemberList");
         READ.add("etcdserverpb.Auth", "AuthStatus UserGet UserList RoleGet RoleList");

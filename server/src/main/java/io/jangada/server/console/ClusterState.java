@@ -25,6 +25,7 @@ record ClusterState(
         CallerAccess access,
         List<Member> members,
         StoreSummary store,
+        MemorySummary memory,
         Counters counters,
         List<Event> timeline) {
 
@@ -36,6 +37,8 @@ record ClusterState(
      * @param learner whether the member waits to be promoted by an operator. A member that is
      *     neither becomes a voter when it has caught up
      * @param release empty if the member has not connected to this one
+     * @param refused whether this member has refused the data directory that it last saw of that
+     *     one
      * @param report null if the member has not responded
      */
     record Member(
@@ -46,10 +49,19 @@ record ClusterState(
             boolean voter,
             boolean learner,
             String release,
+            boolean refused,
             @Nullable MemberReport report) {}
 
     record StoreSummary(
             long revision, long compactRevision, long keys, long bytes, long quotaBytes) {}
+
+    /** This member's memory account. */
+    record MemorySummary(long accountBytes, List<MemoryUse> kinds) {}
+
+    /**
+     * @param maxBytes the most that the kind can use while the others keep to their guarantees
+     */
+    record MemoryUse(String kind, long usedBytes, long maxBytes, int waitingCalls) {}
 
     /**
      * Totals since the member's start, from which the page computes rates.

@@ -14,12 +14,16 @@ import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.metrics.GrpcMetricsInterceptor;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -41,13 +45,15 @@ public final class ClusterStateReader {
      *
      * @param names returns a member's name, or an empty string
      * @param auth supplies the current users and roles
+     * @param refusedPeers supplies the members whose data directories this one refuses
      */
     public record Sources(
             PeerReports peers,
             ClusterEventHistory timeline,
             DurationHistogram fsyncLatency,
             Function<ServerId, String> names,
-            Supplier<AuthStore> auth) {}
+            Supplier<AuthStore> auth,
+            Supplier<Set<ServerId>> refusedPeers) {}
 
     ClusterStateReader(Sources sources, Services services, boolean gatewayEnabled) {
         this.sources = sources;
@@ -71,6 +77,9 @@ public final class ClusterStateReader {
 
     private ClusterState state(CallContext call, PeerReports.Round round) {
         Store store = replica.store();
+        // Until it has caught up, a member may not know that authentication is enabled.
+        boolean knowsUsers = replica.hasCaughtUp();
+        CallerAccess access = CallerAccess.of(call.callerOrNull(), sources.auth().get().state());
         return new ClusterState(
                 Long.toHexString(replica.clusterId()),
                 replica.clusterVersion(),
@@ -78,19 +87,20 @@ public final class ClusterStateReader {
                 System.currentTimeMillis(),
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - round.startNanos()),
                 gatewayEnabled,
-                CallerAccess.of(call.callerOrNull(), sources.auth().get().state()),
-                members(round.reports()),
+                access,
+                members(round.reports(), knowsUsers && access.unrestricted()),
                 new ClusterState.StoreSummary(
                         store.revision(),
                         Math.max(0, store.compactRevision()),
                         store.keys(),
                         replica.storeBytes(),
                         replica.quotaBytes()),
+                memory(),
                 counters(),
                 sources.timeline().events().stream().map(this::withName).toList());
     }
 
-    private List<ClusterState.Member> members(Map<ServerId, MemberReport> reports) {
+    private List<ClusterState.Member> members(Map<ServerId, MemberReport> reports, boolean isRoot) {
         Members configuration = replica.memberView().members();
         Map<ServerId, VersionSupport> versions = replica.node().memberVersions();
         List<MemberView.MemberInfo> entries =
@@ -104,10 +114,12 @@ public final class ClusterStateReader {
         }
         // Status has no URLs, so they are shown only where MemberList is served.
         boolean showUrls = replica.hasCaughtUp() && !executor.isLearner();
+        Set<ServerId> refused = sources.refusedPeers().get();
         List<ClusterState.Member> members = new ArrayList<>();
         for (MemberView.MemberInfo entry : entries) {
             ServerId id = entry.id();
             VersionSupport version = versions.get(id);
+            MemberReport report = id.equals(self) ? sources.peers().ownReport() : reports.get(id);
             members.add(
                     new ClusterState.Member(
                             id.toString(),
@@ -117,9 +129,24 @@ public final class ClusterStateReader {
                             configuration.isVoter(id),
                             !entry.voting(),
                             version == null ? "" : version.release(),
-                            id.equals(self) ? MemberReport.of(replica) : reports.get(id)));
+                            refused.contains(id),
+                            report == null || isRoot ? report : report.redacted()));
         }
         return members;
+    }
+
+    private ClusterState.MemorySummary memory() {
+        MemoryAccount account = executor.memory();
+        return new ClusterState.MemorySummary(
+                account.totalBytes(),
+                Arrays.stream(MemoryKind.values())
+                        .map(kind ->
+                                new ClusterState.MemoryUse(
+                                        kind.label(),
+                                        account.usedBytes(kind),
+                                        account.bytesMax(kind),
+                                        account.waiterCount(kind)))
+                        .toList());
     }
 
     private ClusterState.Counters counters() {

@@ -8,6 +8,8 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
+import io.jangada.api.jangadapb.ActivityGrpc;
+import io.jangada.api.jangadapb.AdminGrpc;
 import io.jangada.server.etcd.Services;
 import io.jangada.server.gateway.JsonGateway;
 
@@ -38,6 +40,14 @@ public final class ConsoleApi {
                     "maintenance/alarm",
                     "maintenance/snapshot",
                     "maintenance/transfer-leadership");
+
+    /** The calls of the API that the gateway has no path for. */
+    static final Map<String, MethodDescriptor<?, ?>> GRPC_CALLS =
+            Map.of(
+                    "cluster/member/readmit",
+                    AdminGrpc.getMemberReadmitMethod(),
+                    "top",
+                    ActivityGrpc.getTopMethod());
 
     /** The console's own calls, each with its equivalent in the API. */
     static final Map<String, MethodDescriptor<?, ?>> OWN_CALLS =
@@ -73,8 +83,22 @@ public final class ConsoleApi {
                         ConsoleRoutes.API_PATH + call,
                         Objects.requireNonNull(gateway.methodAt("/v3/" + call), call));
             }
+            GRPC_CALLS.forEach((call, method) ->
+                    methods.put(ConsoleRoutes.API_PATH + call, find(services, method)));
         }
         return new ConsoleRoutes(gateway.forPaths(methods, certificateLogin));
+    }
+
+    private static ServerMethodDefinition<?, ?> find(
+            Services services, MethodDescriptor<?, ?> method) {
+        return services.definitions().stream()
+                .flatMap(service -> service.getMethods().stream())
+                .filter(each ->
+                        each.getMethodDescriptor()
+                                .getFullMethodName()
+                                .equals(method.getFullMethodName()))
+                .findAny()
+                .orElseThrow();
     }
 
     /**

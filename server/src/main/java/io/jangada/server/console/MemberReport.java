@@ -5,6 +5,7 @@ import io.jangada.node.NodeMetrics;
 import io.jangada.node.Readiness;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
+import io.jangada.server.archive.BackupStatus;
 import io.jangada.server.etcd.state.Replica;
 
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ import java.util.List;
  * @param followers empty unless the member leads
  * @param storage null in the report of a member that does not send it
  * @param notReady null if the member is ready, or of a release that does not send it
+ * @param backup null if the member has no backup target
  */
 public record MemberReport(
         String role,
@@ -34,7 +36,8 @@ public record MemberReport(
         List<String> alarms,
         List<Follower> followers,
         @Nullable Storage storage,
-        @Nullable NotReady notReady) {
+        @Nullable NotReady notReady,
+        @Nullable BackupReport backup) {
 
     /**
      * The health of the member's log and store; see {@link NodeMetrics}.
@@ -53,7 +56,7 @@ public record MemberReport(
     public record Follower(
             String id, long matchIndex, long lag, boolean responsive, @Nullable Long appliedLag) {}
 
-    static MemberReport of(Replica replica) {
+    static MemberReport of(Replica replica, @Nullable BackupStatus backup) {
         Status status = replica.status();
         ServerId leader = status.leader();
         Readiness readiness = replica.readiness().current();
@@ -70,7 +73,25 @@ public record MemberReport(
                 storage(replica.node().metrics()),
                 readiness.isReady()
                         ? null
-                        : new NotReady(readiness.cause().toString(), readiness.reason()));
+                        : new NotReady(readiness.cause().toString(), readiness.reason()),
+                backup == null ? null : BackupReport.of(backup));
+    }
+
+    /** Returns this report without what only root may see. */
+    MemberReport redacted() {
+        return new MemberReport(
+                role,
+                term,
+                leader,
+                commitIndex,
+                appliedIndex,
+                caughtUp,
+                storeBytes,
+                alarms,
+                followers,
+                storage,
+                notReady,
+                backup == null ? null : backup.withoutTargetAndError());
     }
 
     private static List<String> alarms(Replica replica) {

@@ -5,6 +5,7 @@ import com.google.gson.JsonParseException;
 import io.jangada.node.VersionSupport;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
+import io.jangada.server.archive.BackupStatus;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher.PeerRpc;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.transport.Answerer;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Asks the other members for their {@link MemberReport}s, and responds to their requests. It asks
@@ -34,6 +36,7 @@ public final class PeerReports {
     private final Replica replica;
     private final PeerRpc peers;
     private final LongSupplier clock;
+    private final Supplier<@Nullable BackupStatus> backup;
 
     private @Nullable CompletableFuture<Round> latest;
     private long latestStartNanos;
@@ -43,11 +46,21 @@ public final class PeerReports {
 
     /**
      * @param clock a monotonic clock in nanoseconds
+     * @param backup supplies null on a member without a backup target
      */
-    public PeerReports(Replica replica, PeerRpc peers, LongSupplier clock) {
+    public PeerReports(
+            Replica replica,
+            PeerRpc peers,
+            LongSupplier clock,
+            Supplier<@Nullable BackupStatus> backup) {
         this.replica = replica;
         this.peers = peers;
         this.clock = clock;
+        this.backup = backup;
+    }
+
+    MemberReport ownReport() {
+        return MemberReport.of(replica, backup.get());
     }
 
     /** Returns a handler that responds to requests for a report, and passes on all others. */
@@ -64,7 +77,7 @@ public final class PeerReports {
     /** Uses another thread: loading the JSON classes on the transport's would delay heartbeats. */
     private void sendReport(Consumer<@Nullable Bytes> callback) {
         CompletableFuture<?> _ =
-                CompletableFuture.supplyAsync(() -> ConsoleJson.encode(MemberReport.of(replica)))
+                CompletableFuture.supplyAsync(() -> ConsoleJson.encode(ownReport()))
                         .whenComplete((report, _) -> callback.accept(report));
     }
 

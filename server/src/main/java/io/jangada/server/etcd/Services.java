@@ -9,6 +9,8 @@ import io.jangada.server.audit.AuditInterceptor;
 import io.jangada.server.audit.AuditLog;
 import io.jangada.server.config.SecurityConfig;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.etcd.activity.ActivityInterceptor;
+import io.jangada.server.etcd.activity.ActivitySampler;
 import io.jangada.server.etcd.maintenance.ReflectionService;
 import io.jangada.server.etcd.rpc.AdminBarrier;
 import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
@@ -53,6 +55,7 @@ public final class Services {
             RequestExecutor executor,
             Supplier<AuthStore> auth,
             AuthTokens tokens,
+            ActivitySampler activity,
             @Nullable AuditLog audit,
             List<ServerServiceDefinition> services,
             List<ServerInterceptor> outermost) {
@@ -72,7 +75,8 @@ public final class Services {
                                 .toList(),
                         config.extensiveMetrics());
         readinessGate = new ReadinessGate(executor.replica());
-        interceptors = new ArrayList<>(withLogs(interceptors(config, auth, tokens), auth));
+        interceptors =
+                new ArrayList<>(withLogs(interceptors(config, auth, tokens, activity), auth));
         interceptors.addAll(outermost);
         definitions =
                 bound.stream()
@@ -82,7 +86,10 @@ public final class Services {
 
     /** Returns the interceptors. A call passes through them from the last to the first. */
     private List<ServerInterceptor> interceptors(
-            ServerConfig config, Supplier<AuthStore> auth, AuthTokens tokens) {
+            ServerConfig config,
+            Supplier<AuthStore> auth,
+            AuthTokens tokens,
+            ActivitySampler activity) {
         Replica replica = executor.replica();
         SecurityConfig security = config.security();
         return List.of(
@@ -91,6 +98,7 @@ public final class Services {
                 new RootGate(auth, security.secure(), replica::hasCaughtUp),
                 new StatusLoginGate(auth, security.statusRequiresLogin(), replica::hasCaughtUp),
                 new UserRateLimiter(auth, config.userRate(), System::nanoTime),
+                new ActivityInterceptor(activity),
                 new AuthenticationInterceptor(
                         auth,
                         tokens,

@@ -4,6 +4,7 @@ import io.grpc.ServerServiceDefinition;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.api.etcdserverpb.WatchGrpc;
+import io.jangada.api.jangadapb.ActivityGrpc;
 import io.jangada.api.jangadapb.AdminGrpc;
 import io.jangada.api.jangadapb.KeysGrpc;
 import io.jangada.api.jangadapb.SessionGrpc;
@@ -27,6 +28,8 @@ import io.jangada.server.console.ClusterStateReader;
 import io.jangada.server.console.PeerReports;
 import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.etcd.Services;
+import io.jangada.server.etcd.activity.ActivitySampler;
+import io.jangada.server.etcd.activity.ActivityService;
 import io.jangada.server.etcd.auth.AuthService;
 import io.jangada.server.etcd.cluster.ClusterService;
 import io.jangada.server.etcd.cluster.MemberChangeExecutor;
@@ -118,7 +121,8 @@ final class MemberServices implements AutoCloseable {
                         transport::ask,
                         timeout,
                         Duration.ofMillis(config.electionMillis()));
-        PeerReports peerReports = new PeerReports(replica, transport::ask, state.clock::now);
+        PeerReports peerReports =
+                new PeerReports(replica, transport::ask, state.clock::now, this::backupStatus);
         transport.setRequestHandler(peerReports.answerBefore(leaseRenewals::handlePeerRequest));
         tracing = config.tracing() == null ? null : new Tracing(config.tracing());
         services = services(config, host, timeout);
@@ -139,7 +143,8 @@ final class MemberServices implements AutoCloseable {
                                     state.timeline,
                                     walWriteLatency,
                                     state.attributes::name,
-                                    state.store.database()::auth));
+                                    state.store.database()::auth,
+                                    host.bootGuard()::refusedPeers));
         } catch (StartupException refused) {
             stopBackgroundWork();
             closeOptionalParts();
@@ -177,6 +182,7 @@ final class MemberServices implements AutoCloseable {
         ServiceLimits limits =
                 new ServiceLimits(config.receiveBytesMax(), config.watchProgressInterval());
         Path storeDir = config.dataDir().resolve(ServerDirectory.STORE);
+        ActivitySampler activity = new ActivitySampler(memory, state.clock::now);
         List<ServerServiceDefinition> all =
                 List.of(
                         KVGrpc.bindService(new KvService(executor, machine.compactionProgress())),
@@ -186,7 +192,8 @@ final class MemberServices implements AutoCloseable {
                         cluster.bindService(),
                         AdminGrpc.bindService(
                                 new ReadmissionService(executor, cluster, host.bootGuard())),
-                        WatchGrpc.bindService(new WatchService(executor, state.watches, limits)),
+                        WatchGrpc.bindService(
+                                new WatchService(executor, state.watches, limits, activity)),
                         LeaseGrpc.bindService(new LeaseService(executor, leaseRenewals)),
                         LockGrpc.bindService(new EtcdLockService(executor, state.watches, claims)),
                         ElectionGrpc.bindService(
@@ -195,12 +202,14 @@ final class MemberServices implements AutoCloseable {
                                 .bindService(),
                         SessionGrpc.bindService(new SessionService(executor)),
                         KeysGrpc.bindService(new KeysService(executor)),
+                        ActivityGrpc.bindService(new ActivityService(executor, activity)),
                         health.bindService());
         return new Services(
                 config,
                 executor,
                 auth,
                 state.tokens,
+                activity,
                 audit,
                 all,
                 tracing == null ? List.of() : List.of(tracing.interceptor()));

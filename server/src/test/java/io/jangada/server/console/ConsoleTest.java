@@ -9,6 +9,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
 import io.jangada.raft.Bytes;
+import io.jangada.server.archive.BackupStatus;
 import io.jangada.server.support.TestCertificates;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
@@ -25,6 +26,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -138,7 +140,8 @@ final class ConsoleTest {
     void servesOnlyStateWithoutGateway() throws Exception {
         try (TestMember member = TestMember.start(directory, "--enable-grpc-gateway=false")) {
             assertThat(call(member, "state", "").statusCode()).isEqualTo(200);
-            for (String path : List.of("keys", "kv/range", "kv/txn", "maintenance/snapshot")) {
+            for (String path :
+                    List.of("keys", "kv/range", "kv/txn", "maintenance/snapshot", "top")) {
                 assertThat(call(member, path, "").statusCode()).as(path).isEqualTo(404);
             }
         }
@@ -159,6 +162,56 @@ final class ConsoleTest {
         try (TestMember member = TestMember.startWithoutQuorum(directory)) {
             assertThat(json(call(member, "state", "")).toString()).doesNotContain("http://");
         }
+    }
+
+    @Test
+    void showsBackupTargetAndErrorOnlyToRoot(@TempDir Path target) throws Exception {
+        try (TestMember member =
+                TestMember.start(directory, "--bcrypt-cost=4", "--backup-to=" + target)) {
+            api(member, "auth/user/add", "{'name':'u','password':'p'}");
+            member.enableAuth();
+
+            assertThat(stateAs(member, "root", "secret")).contains(target.toString());
+            for (String state :
+                    List.of(stateAs(member, "u", "p"), call(member, "state", "").body())) {
+                assertThat(state).contains("lagMillis").doesNotContain(target.toString());
+            }
+        }
+        BackupStatus failing =
+                new BackupStatus("s3://b", true, Duration.ZERO, 0, null, null, "no s3://b", 1, 0);
+        assertThat(ConsoleJson.encode(BackupReport.of(failing).withoutTargetAndError()).text())
+                .contains("\"failing\":true")
+                .doesNotContain("s3://b");
+    }
+
+    @Test
+    void hidesBackupTargetUntilUsersAreKnown(@TempDir Path target) throws Exception {
+        try (TestMember member =
+                TestMember.startWithoutQuorum(directory, "--backup-to=" + target)) {
+            assertThat(call(member, "state", "").body())
+                    .contains("lagMillis")
+                    .doesNotContain(target.toString());
+        }
+    }
+
+    @Test
+    void readsReportsOfOlderAndNewerReleases() {
+        String older = "{'role':'LEADER','term':'2','alarms':[],'followers':[]}";
+        for (String json : List.of(older, older.replace("}", ",'later':{'a':'1'}}"))) {
+            MemberReport report =
+                    ConsoleJson.decode(Bytes.utf8(json.replace('\'', '"')), MemberReport.class);
+            assertThat(report.redacted().term()).isEqualTo(2);
+            assertThat(report.backup()).isNull();
+        }
+    }
+
+    private String stateAs(TestMember member, String user, String password) throws Exception {
+        JsonObject login =
+                api(
+                        member,
+                        "auth/authenticate",
+                        "{'name':'" + user + "','password':'" + password + "'}");
+        return call(member, "state", "", "authorization", login.get("token").getAsString()).body();
     }
 
     @Test
@@ -192,7 +245,8 @@ final class ConsoleTest {
                                 requests.incrementAndGet();
                                 callback.accept(Bytes.utf8("not JSON"));
                             },
-                            clock::get);
+                            clock::get,
+                            () -> null);
 
             assertThat(reports.collect().get()).isSameAs(reports.collect().get());
             assertThat(requests).hasValue(1);
@@ -251,6 +305,8 @@ final class ConsoleTest {
                             "kv/compaction",
                             "cluster/member/promote",
                             "cluster/member/remove",
+                            "cluster/member/readmit",
+                            "top",
                             "maintenance/snapshot",
                             "maintenance/transfer-leadership")) {
                 assertThat(call(member, path, range("a/", "b0", "revision"), token).body())

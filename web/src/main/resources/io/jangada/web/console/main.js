@@ -9,6 +9,7 @@ import { keysView } from './keys/view.js';
 import { leasesView } from './leases/view.js';
 import { certificateHint, loginView, userMenu } from './login.js';
 import { connection, pollNow } from './poller.js';
+import { suspendTop, topView } from './top/view.js';
 import { badge, errorNotice, placeholder, userText } from './ui/components.js';
 import { formatDuration, formatTime } from './ui/format.js';
 import { redraw, setRenderer } from './ui/redraw.js';
@@ -23,9 +24,11 @@ const CLUSTER = { name: 'cluster', title: 'Cluster', draw: clusterView };
 /** @type {View} */
 const KEYS = { name: 'keys', title: 'Keys', draw: keysView };
 /** @type {View} */
+const TOP = { name: 'top', title: 'Top', draw: topView };
+/** @type {View} */
 const LOGIN = { name: 'login', title: 'Sign in', draw: loginView };
 /** @type {View[]} */
-const TABS = [CLUSTER, KEYS, { name: 'leases', title: 'Leases', draw: leasesView }];
+const TABS = [CLUSTER, KEYS, { name: 'leases', title: 'Leases', draw: leasesView }, TOP];
 
 /**
  * Returns the view that the user asked for, or the one that says why it is not available.
@@ -66,6 +69,7 @@ function drawPage() {
   const view = state && availableView(wanted, state);
   if (view !== KEYS || document.hidden) suspendChanges();
   if (view !== KEYS || document.hidden || !route.parameters.get('key')) suspendHistory();
+  if (view !== TOP || document.hidden) suspendTop();
   document.title = `${wanted.title} · Jangada console`;
   render(html`
     <header class="app-bar">

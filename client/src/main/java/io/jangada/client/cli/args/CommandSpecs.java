@@ -46,6 +46,7 @@ public final class CommandSpecs {
         addMoveLeader(root);
         AuthCommandSpecs.addRole(root);
         addSnapshot(root);
+        TopSpec.addTo(root);
         AuthCommandSpecs.addUser(root);
         root.addCommand("version", "", "Prints the version.");
         addWatch(root);
@@ -198,6 +199,7 @@ public final class CommandSpecs {
                         "A comparison has the form value(\"key\") = \"text\". Its target is value,"
                             + " mod, create, version or lease, and its operator is =, !=, > or <. A"
                             + " request is a get, put or del command.");
+        txn.addAlias("t"); // As in etcdctl, where it abbreviates no other command.
         txn.addFlag(interactiveFlag("Print a prompt before each list."));
         txn.addExamples(
                 NAME + " txn --interactive",

@@ -18,6 +18,7 @@ public record LearnerGate(RequestExecutor executor) implements ServerInterceptor
                     "etcdserverpb.KV/Range",
                     "jangadapb.Keys/List",
                     "jangadapb.Keys/Usage",
+                    "jangadapb.Activity/Top",
                     "etcdserverpb.Maintenance/Status",
                     "etcdserverpb.Maintenance/Snapshot",
                     SessionInterceptor.CHECK);

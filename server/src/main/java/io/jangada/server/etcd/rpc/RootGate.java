@@ -31,6 +31,7 @@ public record RootGate(Supplier<AuthStore> auth, boolean strict, BooleanSupplier
                     CLUSTER + "MemberUpdate",
                     CLUSTER + "MemberPromote",
                     "jangadapb.Admin/MemberReadmit",
+                    "jangadapb.Activity/Top",
                     MAINTENANCE + "Defragment",
                     MAINTENANCE + "Hash",
                     MAINTENANCE + "HashKV",

@@ -38,6 +38,9 @@ final class WatchSender {
 
     /** The stream whose responses are sent. */
     interface Owner {
+        /** A response with a watcher's events goes to the connection. */
+        void onEventsSent(WatchSubscription watcher, int events, int bytes);
+
         /** The queue may have room for paused watchers. */
         void onDrained();
 
@@ -149,6 +152,7 @@ final class WatchSender {
                     first.bytes(),
                     () -> {
                         dispatcher.addSentEvents(first.encode().events());
+                        reportSent(first, first.encode().events(), first.bytes());
                         queue.release(List.of(queue.remove()));
                     });
         }
@@ -198,12 +202,20 @@ final class WatchSender {
                     entry != null && entry.large() == null && bytes + entry.bytes() <= bytesMax;
                     entry = queue.peek()) {
                 next.add(queue.remove());
+                reportSent(entry, entry.encode().events(), entry.bytes());
                 bytes += WatchResponseBatch.PREFIX_BYTES + entry.bytes();
             }
             out.onNext(WatchResponseBatch.of(next));
             dispatcher.addSentEvents(WatchSendQueue.countEvents(next));
         } finally {
             queue.release(next);
+        }
+    }
+
+    private void reportSent(Entry entry, int events, int bytes) {
+        WatchSubscription to = entry.to();
+        if (to != null) {
+            owner.onEventsSent(to, events, bytes);
         }
     }
 
@@ -242,6 +254,7 @@ final class WatchSender {
             }
             case LargeResponseTransfer.Send(StreamedMessage message, int events) -> {
                 dispatcher.addSentEvents(events);
+                reportSent(entry, events, message.bytes());
                 send(message);
             }
             case LargeResponseTransfer.Cancel(String reason) -> {

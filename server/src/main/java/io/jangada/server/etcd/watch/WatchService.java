@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.server.etcd.activity.ActivitySampler;
 import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ServiceLimits;
@@ -15,7 +16,10 @@ import io.jangada.server.streaming.MessageBatch;
  * of watchers.
  */
 public record WatchService(
-        RequestExecutor executor, WatchDispatcher dispatcher, ServiceLimits limits)
+        RequestExecutor executor,
+        WatchDispatcher dispatcher,
+        ServiceLimits limits,
+        ActivitySampler activity)
         implements WatchGrpc.AsyncService {
 
     /** A stream's objects, and the short backlog for which it needs no further reservation. */
@@ -26,6 +30,8 @@ public record WatchService(
         @SuppressWarnings("unchecked") // The transports encode batches without a marshaller.
         var batches = (ServerCallStreamObserver<MessageBatch>) (StreamObserver<?>) out;
         return OpenCalls.startStream(
-                out, STREAM_BYTES, () -> new WatchStream(executor, dispatcher, limits, batches));
+                out,
+                STREAM_BYTES,
+                () -> new WatchStream(executor, dispatcher, limits, activity, batches));
     }
 }

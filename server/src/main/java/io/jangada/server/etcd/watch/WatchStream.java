@@ -14,6 +14,7 @@ import io.jangada.kv.Refusal;
 import io.jangada.kv.Span;
 import io.jangada.kv.Watcher;
 import io.jangada.kv.auth.Caller;
+import io.jangada.server.etcd.activity.ActivitySampler;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
@@ -64,6 +65,7 @@ final class WatchStream
     private final RequestExecutor executor;
     private final WatchDispatcher dispatcher;
     private final ServiceLimits limits;
+    private final ActivitySampler activity;
     private final CallContext call = CallContext.current();
     private final ServerCallStreamObserver<MessageBatch> out;
     private final Future<?> progressTimer;
@@ -114,6 +116,7 @@ final class WatchStream
             RequestExecutor executor,
             WatchDispatcher dispatcher,
             ServiceLimits limits,
+            ActivitySampler activity,
             ServerCallStreamObserver<MessageBatch> out) {
         this.queue = dispatcher.newSendQueue(call);
         this.watcherMemory =
@@ -123,6 +126,7 @@ final class WatchStream
         this.executor = executor;
         this.dispatcher = dispatcher;
         this.limits = limits;
+        this.activity = activity;
         this.out = out;
         long every = limits.progressInterval().toMillis();
         long first = every + ThreadLocalRandom.current().nextLong(1 + every / 10);
@@ -490,6 +494,11 @@ final class WatchStream
             queue.addControl(response, false);
             sender.drain();
         }
+    }
+
+    @Override
+    public void onEventsSent(WatchSubscription watcher, int events, int bytes) {
+        activity.recordEvents(call, user, watcher.span(), events, bytes);
     }
 
     @Override

@@ -378,6 +378,9 @@ final class WatchSenderTest {
         public void onDrained() {}
 
         @Override
+        public void onEventsSent(WatchSubscription watcher, int events, int bytes) {}
+
+        @Override
         public void onUnsendable(WatchSubscription watcher, long revision, String reason) {
             cancelled.complete(reason);
         }

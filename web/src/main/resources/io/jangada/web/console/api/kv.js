@@ -15,16 +15,17 @@ export async function getKey(key, options, signal) {
 }
 
 /**
- * Writes or deletes a key, unless it has changed. A key that exists keeps its lease.
+ * Writes or deletes a key, unless it has changed.
  * @param {string} key base64
  * @param {KeyValue | null} expected the version that the user saw; null if the key must not exist
  * @param {string | null} value base64; null to delete the key
+ * @param {string} [lease] decimal, and '0' for none; without it, a key that exists keeps its lease
  * @returns {Promise<{succeeded: boolean, revision: string, current: KeyValue | null}>} current is the version that made it fail
  */
-export async function compareAndSwap(key, expected, value) {
+export async function compareAndSwap(key, expected, value, lease) {
   const response = await call('kv/txn', {
     compare: [{ key, target: 'MOD', result: 'EQUAL', mod_revision: expected?.mod_revision ?? '0' }],
-    success: [value === null ? { request_delete_range: { key } } : { request_put: { key, value, ignore_lease: expected !== null } }],
+    success: [value === null ? { request_delete_range: { key } } : { request_put: { key, value, lease, ignore_lease: lease === undefined && expected !== null } }],
     failure: [{ request_range: { key } }],
   });
   return { succeeded: response.succeeded === true, revision: response.header.revision, current: response.responses[0].response_range?.kvs?.[0] ?? null };

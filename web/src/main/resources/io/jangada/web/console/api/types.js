@@ -12,13 +12,15 @@
  * @property {Access} access
  * @property {Member[]} members
  * @property {{revision: string, compactRevision: string, keys: string, bytes: string, quotaBytes: string}} store
+ * @property {{accountBytes: string, kinds: {kind: string, usedBytes: string, maxBytes: string, waitingCalls: number}[]}} memory
  * @property {Counters} counters
  * @property {TimelineEvent[]} timeline
  */
 
 /** @typedef {{authEnabled: boolean, user: string, expired: boolean, unrestricted: boolean, readable: {key: string, end: string}[]}} Access */
-/** @typedef {{id: string, name: string, peerUrls: string[], clientUrls: string[], voter: boolean, learner: boolean, release: string, report?: Report}} Member */
-/** @typedef {{role: string, term: string, leader?: string, commitIndex: string, appliedIndex: string, caughtUp: boolean, storeBytes: string, alarms: string[], followers: Follower[], storage?: StorageHealth, notReady?: {cause: string, reason: string}}} Report */
+/** @typedef {{id: string, name: string, peerUrls: string[], clientUrls: string[], voter: boolean, learner: boolean, release: string, refused: boolean, report?: Report}} Member */
+/** @typedef {{role: string, term: string, leader?: string, commitIndex: string, appliedIndex: string, caughtUp: boolean, storeBytes: string, alarms: string[], followers: Follower[], storage?: StorageHealth, notReady?: {cause: string, reason: string}, backup?: BackupReport}} Report */
+/** @typedef {{uploading: boolean, failing: boolean, lagMillis: string, newestRevision?: string, newestTimeMillis?: string, lastFullTimeMillis?: string, target?: string, error?: string}} BackupReport */
 /** @typedef {{damagedEntries: number, repairedEntries: string, scrubPasses: string, awaitsSnapshot: boolean}} StorageHealth */
 /** @typedef {{id: string, matchIndex: string, lag: string, responsive: boolean, appliedLag?: string}} Follower */
 /** @typedef {{clockMillis: string, reads: string, writes: string, requestLatency: Histogram, fsyncLatency: Histogram}} Counters */

@@ -86,6 +86,20 @@ export function promoteMember(member) {
   });
 }
 
+/** @param {Member} member */
+export function readmitMember(member) {
+  confirmAction({
+    title: `Re-admit ${shortName(member)}?`,
+    body: html`<p>The data directory of member <code>${member.id}</code> went back in time, so the member has lost votes and acknowledged writes.
+        If its current directory still exists, start it on that one instead.</p>
+      <p class="notice warning">Stop every other copy of the member first. The refused directory becomes the member, and every other copy stays refused.</p>
+      <p>This needs a quorum of the other members. The member votes again once it has caught up. If it has exited, start it again on the same directory.</p>`,
+    label: 'Re-admit',
+    destructive: true,
+    run: () => perform('cluster/member/readmit', { ID: decimalId(member) }, `${shortName(member)} was re-admitted. If it has exited, start it again.`),
+  });
+}
+
 /**
  * @param {ClusterState} state
  * @param {Member} member

@@ -63,6 +63,14 @@ function isHealthUnknown(state, member) {
 }
 
 /**
+ * Whether the member of this view refuses the other one. If that one reports, only a clone of it was refused.
+ * @param {Member} member
+ */
+export function isRefusedHere(member) {
+  return member.refused && !member.report;
+}
+
+/**
  * @param {ClusterState} state
  * @param {Member} member
  * @returns {Health}
@@ -70,6 +78,7 @@ function isHealthUnknown(state, member) {
 export function healthOf(state, member) {
   const { report } = member;
   const progress = progressOf(state, member);
+  if (isRefusedHere(member)) return { tone: 'danger', text: 'Refused' };
   if (!report && !member.name) return { tone: 'warning', text: 'Not started' };
   if (isHealthUnknown(state, member)) return { tone: 'warning', text: 'Unknown' };
   if (!report) return progress?.responsive ? { tone: 'warning', text: 'No report' } : { tone: 'danger', text: 'Unreachable' };

@@ -2,8 +2,8 @@
 import { html, nothing, repeat } from '../../shared/html.js';
 import { badge, userText } from '../ui/components.js';
 import { formatInteger } from '../ui/format.js';
-import { actionButton, moveLeader, promoteMember, removeMember } from './actions.js';
-import { healthOf, leaderOf, memberName, progressOf, roleOf } from './health.js';
+import { actionButton, moveLeader, promoteMember, readmitMember, removeMember } from './actions.js';
+import { healthOf, isRefusedHere, leaderOf, memberName, progressOf, roleOf } from './health.js';
 
 /** @typedef {import('../api/types.js').ClusterState} ClusterState */
 /** @typedef {import('../api/types.js').Member} Member */
@@ -40,8 +40,9 @@ function row(state, member) {
     <td data-label="Version">${member.release || '–'}</td>
     ${numbers}
     <td class="actions">
+      ${isRefusedHere(member) ? actionButton(state, 'Re-admit', () => readmitMember(member), name) : nothing}
       ${member.learner ? actionButton(state, 'Promote', () => promoteMember(member), name) : nothing}
-      ${member.voter && role !== 'Leader' ? actionButton(state, 'Make leader', () => moveLeader(state, member), name) : nothing}
+      ${member.voter && role !== 'Leader' && !isRefusedHere(member) ? actionButton(state, 'Make leader', () => moveLeader(state, member), name) : nothing}
       ${actionButton(state, 'Remove', () => removeMember(state, member), name)}
     </td>
   </tr>`;

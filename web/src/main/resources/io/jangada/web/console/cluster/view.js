@@ -1,13 +1,15 @@
 // The cluster view: a summary, the members, charts, the timeline and maintenance.
 import { html, nothing } from '../../shared/html.js';
 import { connection } from '../poller.js';
-import { SYMBOLS, userText } from '../ui/components.js';
+import { panel, SYMBOLS, userText } from '../ui/components.js';
 import { formatBytes, formatInteger } from '../ui/format.js';
 import { actionButton, compact, disarm, whyNoActions } from './actions.js';
 import { downloadBackup } from './backup.js';
 import { charts } from './charts.js';
-import { clusterHealth, leaderOf, memberName, selfOf } from './health.js';
+import { backupNotice, backupSummary } from './continuous-backup.js';
+import { clusterHealth, isRefusedHere, leaderOf, memberName, selfOf } from './health.js';
 import { membersTable } from './members.js';
+import { memoryKinds, memoryTotal } from './memory.js';
 import { ring } from './ring.js';
 import { timeline } from './timeline.js';
 
@@ -29,6 +31,15 @@ function notReadyNotice(member) {
   return html`<p class="notice warning"><strong>${userText(memberName(member), 40)} is not ready:</strong> ${userText(reason, 1000)}</p>`;
 }
 
+/** @param {import('../api/types.js').Member} member */
+function refusedNotice(member) {
+  const name = userText(memberName(member), 40);
+  if (member.report?.notReady?.cause === 'REFUSED') return html`<p class="notice warning">To re-admit ${name}, open the console of a healthy member.</p>`;
+  if (!isRefusedHere(member)) return nothing;
+  return html`<p class="notice warning"><strong>The data directory of ${name} is refused,</strong> because it was wiped, rolled back or cloned.
+    Start the member on its current directory, or re-admit it.</p>`;
+}
+
 /** @param {ClusterState} state */
 function notices(state) {
   const self = selfOf(state);
@@ -36,6 +47,8 @@ function notices(state) {
     It cannot serve writes or linearizable reads. The console shows what it has stored, which may be out of date.</p>`;
   return html`${self.report.leader ? nothing : leaderless}
     ${state.members.map(notReadyNotice)}
+    ${state.members.map(refusedNotice)}
+    ${backupNotice(state)}
     ${activeAlarms(state).map((alarm) => html`<p class="notice danger" role="alert"><strong>Alarm ${userText(alarm)}.</strong>
       Writes that need space are rejected. Delete keys and compact, or free disk space.</p>`)}`;
 }
@@ -80,19 +93,11 @@ function maintenance(state) {
     ['Alarms', userText(alarms.join('; ') || 'None active'), alarms.some((alarm) => alarm.startsWith('NOSPACE')) ? actionButton(state, 'Disarm', disarm) : nothing],
     ['Storage', storageHealth(state), nothing],
     ['History', history, actionButton(state, 'Compact', () => compact(state))],
+    ['Continuous backup', backupSummary(state), nothing],
     ['Backup', `The store holds ${formatBytes(Number(store.bytes))}`, actionButton(state, 'Download backup', () => downloadBackup(state))],
   ];
   return html`<ul class="tasks">${rows.map(([title, text, button]) => html`<li><div class="grow"><h3>${title}</h3><p class="muted">${text}</p></div>${button}</li>`)}</ul>
     ${whyNoActions(state) ? html`<p class="footnote">${whyNoActions(state)}</p>` : nothing}`;
-}
-
-/**
- * @param {string} title
- * @param {unknown} content
- * @param {unknown} [remark]
- */
-function panel(title, content, remark = nothing) {
-  return html`<section class="card" aria-label=${title}><div class="card-header"><h2>${title}</h2><span class="remark">${remark}</span></div>${content}</section>`;
 }
 
 /** @param {ClusterState} state */
@@ -106,5 +111,6 @@ export function clusterView(state) {
     <div class="panels">
       ${panel('Timeline', timeline(state), html`As ${userText(memberName(selfOf(state)), 40)} has seen it since its start`)}
       ${panel('Maintenance', maintenance(state))}
-    </div>`;
+    </div>
+    ${panel('Memory', memoryKinds(state), memoryTotal(state))}`;
 }

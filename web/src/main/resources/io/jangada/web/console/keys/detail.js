@@ -98,5 +98,5 @@ export function keyDetail(state, key) {
     ${errorNotice('Cannot read the key', opened.error)}
     ${pair ? metadata(pair) : nothing}
     ${content}
-    ${history?.draw(state.store.compactRevision)}`;
+    ${history?.draw(state.store.compactRevision, pair ?? null)}`;
 }

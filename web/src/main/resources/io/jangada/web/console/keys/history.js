@@ -5,6 +5,7 @@ import { getKey, watch } from '../api/kv.js';
 import { errorNotice, userText } from '../ui/components.js';
 import { formatInteger } from '../ui/format.js';
 import { redraw } from '../ui/redraw.js';
+import { restoreVersion } from './restore.js';
 import { preview, valueView } from './value.js';
 
 /** @typedef {import('../api/types.js').KeyValue} KeyValue */
@@ -160,8 +161,11 @@ export class KeyHistory {
     }
   }
 
-  /** @param {KeyValue} pair */
-  #entry(pair) {
+  /**
+   * @param {KeyValue} pair
+   * @param {KeyValue | null} current
+   */
+  #entry(pair, current) {
     const revision = html`<span class="number">Revision ${formatInteger(pair.mod_revision)}</span>`;
     if (!pair.version) return html`<li class="deletion">${revision}<span class="badge danger">Deleted</span></li>`;
     /** @param {Event} event */
@@ -170,10 +174,11 @@ export class KeyHistory {
       else this.#expanded.delete(pair);
       redraw();
     };
-    return html`<li><details @toggle=${toggle}>
+    const restore = html`<button class="small" aria-label="Restore revision ${pair.mod_revision}" @click=${() => restoreVersion(pair, current)}>Restore</button>`;
+    return html`<li class="version"><details class="grow" @toggle=${toggle}>
       <summary>${revision}<span class="badge">v${pair.version}</span><span class="mono muted one-line">${userText(preview(pair))}</span></summary>
       ${this.#expanded.has(pair) ? valueView(pair, `Value at revision ${pair.mod_revision}`) : nothing}
-    </details></li>${this.#afterGap.has(pair) ? this.#gap(pair) : nothing}`;
+    </details>${pair.mod_revision === current?.mod_revision ? nothing : restore}</li>${this.#afterGap.has(pair) ? this.#gap(pair) : nothing}`;
   }
 
   /** @param {KeyValue} pair the version after the gap */
@@ -195,15 +200,18 @@ export class KeyHistory {
     return html`<span class="remark">${compactRevision === '0' ? 'This is the whole history.' : `The history before revision ${formatInteger(compactRevision)} is compacted.`}</span>`;
   }
 
-  /** @param {string} compactRevision */
-  draw(compactRevision) {
+  /**
+   * @param {string} compactRevision
+   * @param {KeyValue | null} current the key's version that the page shows
+   */
+  draw(compactRevision, current) {
     if (this.#walkPending && !document.hidden) {
       this.#walkPending = false;
       this.#run((signal) => this.#walkBack(signal));
     }
     return html`<section class="stack tight" aria-label="History">
       <h3>History</h3>
-      <ol class="history">${repeat([...this.#versions, ...this.#found], (pair) => pair.mod_revision, (pair) => this.#entry(pair))}</ol>
+      <ol class="history">${repeat([...this.#versions, ...this.#found], (pair) => pair.mod_revision, (pair) => this.#entry(pair, current))}</ol>
       ${errorNotice('Cannot read the history', this.#error)}
       <div class="toolbar">${this.#footer(compactRevision)}</div>
     </section>`;

@@ -41,6 +41,15 @@ export function placeholder(content) {
   return html`<p class="placeholder">${content}</p>`;
 }
 
+/**
+ * @param {string} title
+ * @param {unknown} content
+ * @param {unknown} [remark]
+ */
+export function panel(title, content, remark = nothing) {
+  return html`<section class="card" aria-label=${title}><div class="card-header"><h2>${title}</h2><span class="remark">${remark}</span></div>${content}</section>`;
+}
+
 /** @param {[string, unknown][]} entries a label and a value each */
 export function facts(entries) {
   return html`<dl class="facts">${entries.map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>`;

@@ -1,0 +1,61 @@
+// The state of the continuous backup, which only the uploading member knows.
+import { html, nothing } from '../../shared/html.js';
+import { userText } from '../ui/components.js';
+import { formatDuration, formatInteger, formatTime } from '../ui/format.js';
+import { leaderOf, memberName } from './health.js';
+
+/** @typedef {import('../api/types.js').ClusterState} ClusterState */
+
+const LAG_MILLIS_MAX = 10_000;
+
+/** @param {number} millis negative if the members' clocks differ */
+const duration = (millis) => formatDuration(Math.max(0, Math.round(millis / 1000)));
+
+/**
+ * Prefers the leader, because a former one may still be finishing its upload.
+ * @param {ClusterState} state
+ */
+function uploaderOf(state) {
+  return [leaderOf(state), ...state.members].find((member) => member?.report?.backup?.uploading);
+}
+
+/** @param {ClusterState} state */
+const hasTarget = ({ members }) => members.some((member) => member.report?.backup);
+
+/** @param {ClusterState} state */
+export function backupNotice(state) {
+  const uploader = uploaderOf(state);
+  const backup = uploader?.report?.backup;
+  const leader = leaderOf(state);
+  const lagMillis = Number(backup?.lagMillis ?? 0);
+  if (uploader && backup?.failing) {
+    return html`<p class="notice danger" role="alert"><strong>The continuous backup is failing on ${userText(memberName(uploader), 40)}.</strong>
+      ${backup.error ? userText(backup.error, 500) : 'The member\'s log and root\'s console give the cause.'}</p>`;
+  }
+  if (leader?.report && !leader.report.backup && hasTarget(state)) {
+    return html`<p class="notice danger" role="alert"><strong>The continuous backup has stopped.</strong>
+      The leader ${userText(memberName(leader), 40)} has no <code>--backup-to</code>. Give all members the same target.</p>`;
+  }
+  if (lagMillis > LAG_MILLIS_MAX) {
+    return html`<p class="notice warning"><strong>The continuous backup is ${duration(lagMillis)} behind.</strong> Newer changes cannot be restored yet.</p>`;
+  }
+  return nothing;
+}
+
+/** @param {ClusterState} state */
+export function backupSummary(state) {
+  const uploader = uploaderOf(state);
+  const backup = uploader?.report?.backup;
+  if (!uploader || !backup) {
+    if (hasTarget(state)) return 'Its age is unknown, because no member that responds is uploading';
+    return html`${state.members.every((member) => member.report) ? 'Off' : 'Off on the members that respond'}; <code>--backup-to</code> turns it on`;
+  }
+  const { lagMillis, newestRevision, newestTimeMillis, lastFullTimeMillis, target } = backup;
+  const lag = Number(lagMillis) < 1000 ? 'Under 1 s behind' : `${duration(Number(lagMillis))} behind`;
+  const facts = newestRevision === undefined ? ['Nothing can be restored yet'] : [
+    lagMillis === '0' ? 'Up to date' : lag,
+    `restores up to revision ${formatInteger(newestRevision)} of ${formatTime(Number(newestTimeMillis))}`,
+  ];
+  if (lastFullTimeMillis) facts.push(`last full backup ${duration(Number(state.timeMillis) - Number(lastFullTimeMillis))} ago`);
+  return html`${facts.join(' · ')} · ${userText(memberName(uploader), 40)} uploads${target ? html` to <span class="mono">${userText(target)}</span>` : nothing}`;
+}
