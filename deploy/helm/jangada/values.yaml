@@ -9,14 +9,17 @@ image:
   # Names of Secrets for the registry.
   pullSecrets: []
 
-# Number of members: 1, 3, 5 or 7. It cannot be changed after the installation.
+# Number of members: 1, 3, 5 or 7. A change adds or removes members one at a time, and restarts no pod.
 replicas: 3
+
+# Only for "helm template" and tools that use it, which cannot look it up: the value of replicas at the installation.
+# Set it before you change replicas, and then leave it.
+initialReplicas: null
 
 # DNS domain of the Kubernetes cluster. It cannot be changed after the installation.
 clusterDomain: cluster.local
 
-# What a member with an empty volume does: "new" founds the cluster, and "existing" joins it after "member add".
-# Changing it restarts no pod.
+# With "new", the pods found a cluster once, at the installation. With "existing" they never do. Changing it restarts no pod.
 initialClusterState: new
 
 # Holds the cluster version at this number (--max-cluster-version), so that an upgrade can be rolled back.
@@ -77,6 +80,29 @@ tolerations: []
 podAnnotations: {}
 priorityClassName: ""
 
+# The members' account, with which they read the number of replicas and update the ConfigMap NAME-membership.
+serviceAccount:
+  # Name of an account of your own. Without it the chart creates one.
+  existingName: ""
+  # For the account that the chart creates, such as eks.amazonaws.com/role-arn for S3.
+  annotations: {}
+  # With false, an administrator has to create the Role and the RoleBinding of templates/membership.yaml.
+  createRole: true
+
+# A full backup and the changes since, from which any moment can be restored.
+continuousBackup:
+  # s3://BUCKET/PREFIX, or /backups or a directory in it (--backup-to). Empty turns it off.
+  to: ""
+  # How far back every moment stays restorable (--backup-retention).
+  retention: 168h
+  # Time between full backups (--backup-full-interval).
+  fullInterval: 24h
+  # For a directory: a PersistentVolumeClaim that all members can mount (ReadWriteMany). It appears at /backups.
+  existingClaim: ""
+  # For S3: a Secret whose keys become variables, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION.
+  credentialsSecretName: ""
+
+# Backup files, written by a CronJob.
 backup:
   enabled: false
   # A cron schedule, in UTC.
@@ -100,6 +126,14 @@ backup:
     limits:
       memory: 1Gi
 
+# These apply only until the cluster exists, so they can stay. A pod that loses its volume later rejoins.
 restore:
-  # Makes each member with an empty volume wait until a backup has been restored into it.
+  # Founds the cluster from a continuous backup, or from one timeline in it. It uses the claim and the Secret of continuousBackup.
+  from: ""
+  # The moment: a time with a zone, such as "2030-01-31T12:00:00Z", or a revision. The default is the newest.
+  toTime: ""
+  toRevision: null
+  # Further flags for "jangada snapshot restore", such as --bump-revision=1000000000 and --mark-compacted.
+  extraArgs: []
+  # Without "from", makes each member with an empty volume wait until a backup file has been restored into it.
   enabled: false

@@ -36,20 +36,40 @@ helm.sh/chart: {{ printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace 
 {{ include "jangada.scheme" . }}://$(ETCD_NAME).{{ include "jangada.memberDomain" . }}
 {{- end }}
 
-{{/* The host names of all members, separated by commas. */}}
+{{/* The host names of the first members, separated by commas. Takes (list $ COUNT). */}}
 {{- define "jangada.memberHosts" -}}
-{{- range $ordinal := until (int .Values.replicas) -}}
-{{- if $ordinal }},{{ end }}{{ include "jangada.name" $ }}-{{ $ordinal }}.{{ include "jangada.memberDomain" $ }}
+{{- $root := first . -}}
+{{- range $ordinal := until (int (last .)) -}}
+{{- if $ordinal }},{{ end }}{{ include "jangada.name" $root }}-{{ $ordinal }}.{{ include "jangada.memberDomain" $root }}
 {{- end -}}
 {{- end }}
 
+{{/* The first members, in the syntax of --initial-cluster. Takes (list $ COUNT). */}}
 {{- define "jangada.initialCluster" -}}
+{{- $root := first . -}}
 {{- range $ordinal, $host := include "jangada.memberHosts" . | splitList "," -}}
-{{- if $ordinal }},{{ end }}{{ splitList "." $host | first }}={{ include "jangada.scheme" $ }}://{{ $host }}:2380
+{{- if $ordinal }},{{ end }}{{ splitList "." $host | first }}={{ include "jangada.scheme" $root }}://{{ $host }}:2380
 {{- end -}}
 {{- end }}
 
-{{/* The settings that identify a member. The server and restore.sh must agree on them. */}}
+{{/* The value of "replicas" at the installation, which the immutable claim template records. */}}
+{{- define "jangada.initialReplicas" -}}
+{{- $count := .Values.initialReplicas | default .Values.replicas -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "jangada.name" .) -}}
+{{- range .spec.volumeClaimTemplates -}}
+{{- with dig "metadata" "annotations" "jangada.io/initial-cluster" "" . -}}
+{{- $count = splitList "," . | len -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- int $count -}}
+{{- end }}
+
+{{- define "jangada.serviceAccount" -}}
+{{ (.Values.serviceAccount | default dict).existingName | default (include "jangada.name" .) }}
+{{- end }}
+
+{{/* The settings that identify a member. The server and a restore must agree on them. */}}
 {{- define "jangada.identityEnv" -}}
 - name: ETCD_NAME
   valueFrom:
@@ -60,8 +80,6 @@ helm.sh/chart: {{ printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace 
   value: /var/lib/jangada/data
 - name: ETCD_INITIAL_ADVERTISE_PEER_URLS
   value: {{ include "jangada.ownUrl" . }}:2380
-- name: ETCD_INITIAL_CLUSTER
-  value: {{ include "jangada.initialCluster" . }}
 - name: ETCD_INITIAL_CLUSTER_TOKEN
   value: {{ printf "%s.%s" (include "jangada.name" .) .Release.Namespace | quote }}
 {{- end }}

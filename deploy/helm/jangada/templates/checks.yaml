@@ -18,15 +18,49 @@
 {{- fail "backups over TLS need the client certificate of root; set tls.clientSecretName" -}}
 {{- end -}}
 
+{{- $continuous := .Values.continuousBackup | default dict -}}
+{{- $restore := .Values.restore -}}
+{{- range $key, $target := dict "continuousBackup.to" $continuous.to "restore.from" $restore.from -}}
+{{- if and (hasPrefix "/" ($target | default "")) (not $continuous.existingClaim) -}}
+{{- fail (printf "%s is a directory; set continuousBackup.existingClaim to a claim that all members can mount" $key) -}}
+{{- end -}}
+{{- end -}}
+
+{{- if and (or $restore.toTime $restore.toRevision $restore.extraArgs) (not $restore.from) -}}
+{{- fail "restore.toTime, restore.toRevision and restore.extraArgs need restore.from" -}}
+{{- end -}}
+
+{{- if and $restore.toTime $restore.toRevision -}}
+{{- fail "set either restore.toTime or restore.toRevision, not both" -}}
+{{- end -}}
+
+{{- with .Values.serviceAccount -}}
+{{- if and .existingName .annotations -}}
+{{- fail "serviceAccount.annotations has no effect with serviceAccount.existingName; annotate that account yourself" -}}
+{{- end -}}
+{{- end -}}
+
 {{- /* The claims outlive "helm uninstall", so they are checked as well as the StatefulSet. */ -}}
 {{- $claims := list (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name)) -}}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- with $set -}}
 {{- $claims = concat $claims (.spec.volumeClaimTemplates | default list) -}}
 {{- end -}}
-{{- $wanted := include "jangada.initialCluster" . -}}
+{{- $wanted := include "jangada.initialCluster" (list . 1) -}}
 {{- range $claims -}}
-{{- $founded := dig "metadata" "annotations" "jangada.io/initial-cluster" $wanted . -}}
+{{- $founded := dig "metadata" "annotations" "jangada.io/initial-cluster" $wanted . | splitList "," | first -}}
 {{- if ne $founded $wanted -}}
-{{- fail (printf "replicas, clusterDomain and whether TLS is on cannot be changed: the volumes belong to the members %s, but the values describe %s. Restore a backup into a new release instead" $founded $wanted) -}}
+{{- fail (printf "clusterDomain and whether TLS is on cannot be changed: the first volume belongs to the member %s, but the values describe %s. Restore a backup into a new release instead" $founded $wanted) -}}
+{{- end -}}
+{{- end -}}
+
+{{- /* A pod of an earlier chart neither adds members nor stays for its own removal. */ -}}
+{{- if and $set (ne (int $set.spec.replicas) (int .Values.replicas)) -}}
+{{- range until (int $set.spec.replicas) -}}
+{{- with lookup "v1" "Pod" $.Release.Namespace (printf "%s-%d" $name .) -}}
+{{- if not (contains "--kubernetes-statefulset" (toJson .spec.containers)) -}}
+{{- fail (printf "replicas cannot be changed while %s runs from an earlier chart; upgrade with replicas=%d first, and wait for the rollout" .metadata.name (int $set.spec.replicas)) -}}
+{{- end -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}

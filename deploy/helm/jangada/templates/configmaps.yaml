@@ -1,4 +1,4 @@
-# The state changes while a member is being replaced. In the pod template, that would restart the others and cost the quorum.
+# In the pod template, a change of these would restart all members.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -8,6 +8,8 @@ metadata:
     {{- include "jangada.labels" (list . "member") | nindent 4 }}
 data:
   initial-cluster-state: {{ .Values.initialClusterState }}
+  # The members that restore.sh creates.
+  initial-cluster: {{ include "jangada.initialCluster" (list . .Values.replicas) }}
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -1,5 +1,11 @@
 {{- $name := include "jangada.name" . -}}
 {{- $scheme := include "jangada.scheme" . -}}
+{{- /* "helm upgrade --reuse-values" lacks the values that an earlier chart did not have. */ -}}
+{{- $continuous := .Values.continuousBackup | default dict -}}
+{{- $restore := .Values.restore -}}
+{{- $restores := or $restore.enabled $restore.from -}}
+{{- $writesClaim := hasPrefix "/" ($continuous.to | default "") -}}
+{{- $readsClaim := hasPrefix "/" ($restore.from | default "") -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -29,6 +35,9 @@ spec:
       {{- end }}
     spec:
       {{- include "jangada.pod" . | nindent 6 }}
+      serviceAccountName: {{ include "jangada.serviceAccount" . | quote }}
+      # A pod that is scaled away votes until the leader has removed it. Any other stops within seconds.
+      terminationGracePeriodSeconds: 3600
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ quote . }}
       {{- end }}
@@ -44,13 +53,42 @@ spec:
               podAffinityTerm:
                 {{- toYaml $term | nindent 16 }}
           {{- end }}
-      {{- if .Values.restore.enabled }}
+      {{- if $restores }}
       initContainers:
         - name: restore
           {{- include "jangada.container" . | nindent 10 }}
-          command: [/etc/jangada/scripts/await-restore.sh]
+          {{- if $restore.from }}
+          command:
+            - /etc/jangada/scripts/restore-from.sh
+            - /etc/jangada/membership/founded
+            - {{ printf "--from=%s" $restore.from | quote }}
+            {{- with $restore.toTime }}
+            - {{ printf "--to-time=%s" . | quote }}
+            {{- end }}
+            {{- with $restore.toRevision }}
+            - --to-revision={{ int64 . }}
+            {{- end }}
+            {{- with .Values.maxClusterVersion }}
+            - --max-cluster-version={{ int . }}
+            {{- end }}
+            {{- range $restore.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
+          {{- with $continuous.credentialsSecretName }}
+          envFrom:
+            - secretRef:
+                name: {{ quote . }}
+          {{- end }}
+          {{- else }}
+          command: [/etc/jangada/scripts/await-restore.sh, /etc/jangada/membership/founded]
+          {{- end }}
           env:
             {{- include "jangada.identityEnv" . | nindent 12 }}
+            - name: ETCD_INITIAL_CLUSTER
+              valueFrom:
+                configMapKeyRef:
+                  name: {{ $name }}-bootstrap
+                  key: initial-cluster
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
@@ -61,6 +99,14 @@ spec:
             - name: scripts
               mountPath: /etc/jangada/scripts
               readOnly: true
+            - name: membership
+              mountPath: /etc/jangada/membership
+              readOnly: true
+            {{- if $readsClaim }}
+            - name: continuous-backup
+              mountPath: /backups
+              readOnly: true
+            {{- end }}
       {{- end }}
       containers:
         - name: jangada
@@ -72,6 +118,17 @@ spec:
             - --listen-peer-urls={{ $scheme }}://0.0.0.0:2380
             # The kubelet has no client certificate, and probes must not queue behind clients.
             - --listen-metrics-urls=http://0.0.0.0:2381
+            - --kubernetes-statefulset={{ .Release.Namespace }}/{{ $name }}
+            - --kubernetes-credentials=/etc/jangada/kubernetes
+            {{- with $continuous.to }}
+            - {{ printf "--backup-to=%s" . | quote }}
+            {{- with $continuous.retention }}
+            - --backup-retention={{ . }}
+            {{- end }}
+            {{- with $continuous.fullInterval }}
+            - --backup-full-interval={{ . }}
+            {{- end }}
+            {{- end }}
             - --auto-compaction-retention={{ .Values.autoCompactionRetention }}
             {{- with .Values.maxClusterVersion }}
             - --max-cluster-version={{ int . }}
@@ -79,8 +136,8 @@ spec:
             {{- if .Values.tls.secretName }}
             # Not --secure, which would demand a client certificate from the probes too.
             - --tls-min-version=TLS1.3
-            # Otherwise a client's certificate from the same CA would pass as a member's.
-            - --peer-cert-allowed-hostname={{ include "jangada.memberHosts" . }}
+            # Otherwise a client's certificate from the same CA would pass as a member's. All seven, so that scaling restarts no pod.
+            - --peer-cert-allowed-hostname={{ include "jangada.memberHosts" (list . 7) }}
             {{- range list "--" "--peer-" }}
             - {{ . }}client-cert-auth
             - {{ . }}trusted-ca-file=/etc/jangada/tls/ca.crt
@@ -91,6 +148,11 @@ spec:
             {{- range .Values.extraArgs }}
             - {{ quote . }}
             {{- end }}
+          {{- if and $continuous.to $continuous.credentialsSecretName }}
+          envFrom:
+            - secretRef:
+                name: {{ quote $continuous.credentialsSecretName }}
+          {{- end }}
           env:
             {{- include "jangada.identityEnv" . | nindent 12 }}
             - name: ETCD_INITIAL_CLUSTER_STATE
@@ -114,7 +176,7 @@ spec:
             - name: metrics
               containerPort: 2381
           # Only readiness depends on the quorum: a restart cannot bring a quorum back, and delays its return.
-          # The port opens after the snapshot has been loaded, for which a member gets 30 minutes.
+          # The port opens after the pod has been added and its snapshot loaded, for which a member gets 30 minutes.
           startupProbe:
             httpGet:
               path: /livez
@@ -143,6 +205,13 @@ spec:
               mountPath: /var/lib/jangada
             - name: tmp
               mountPath: /tmp
+            - name: kubernetes
+              mountPath: /etc/jangada/kubernetes
+              readOnly: true
+            {{- if $writesClaim }}
+            - name: continuous-backup
+              mountPath: /backups
+            {{- end }}
             {{- if .Values.tls.secretName }}
             - name: tls
               mountPath: /etc/jangada/tls
@@ -154,6 +223,20 @@ spec:
       volumes:
         - name: tmp
           emptyDir: {}
+        - name: kubernetes
+          projected:
+            sources:
+              # The token has to outlast the grace period, in which the kubelet may not renew it.
+              - serviceAccountToken:
+                  path: token
+                  expirationSeconds: 86400
+              - configMap:
+                  name: kube-root-ca.crt
+        {{- if or $writesClaim $readsClaim }}
+        - name: continuous-backup
+          persistentVolumeClaim:
+            claimName: {{ quote $continuous.existingClaim }}
+        {{- end }}
         {{- with .Values.tls.secretName }}
         - name: tls
           secret:
@@ -163,8 +246,11 @@ spec:
         {{- if .Values.tls.clientSecretName }}
         {{- include "jangada.clientTlsVolume" . | nindent 8 }}
         {{- end }}
-        {{- if .Values.restore.enabled }}
+        {{- if $restores }}
         {{- include "jangada.scriptsVolume" . | nindent 8 }}
+        - name: membership
+          configMap:
+            name: {{ $name }}-membership
         {{- end }}
   volumeClaimTemplates:
     - apiVersion: v1
@@ -174,7 +260,7 @@ spec:
         annotations:
           # checks.yaml compares this with the values. The field is immutable, so the API server also refuses
           # a change that was rendered without access to the cluster.
-          jangada.io/initial-cluster: {{ include "jangada.initialCluster" . }}
+          jangada.io/initial-cluster: {{ include "jangada.initialCluster" (list . (include "jangada.initialReplicas" .)) }}
       spec:
         accessModes: [ReadWriteOnce]
         {{- with .Values.persistence.storageClass }}

@@ -32,6 +32,7 @@ import java.util.TreeMap;
  * @param cluster the initial members of the cluster
  * @param existing whether the cluster already exists, so that {@code cluster} only lists peers to
  *     contact
+ * @param statefulSet null unless the members follow the pods of a StatefulSet
  * @param strictReconfigCheck whether membership changes that could cost the cluster its quorum are
  *     rejected
  * @param learnersMax the maximum number of learners
@@ -83,6 +84,7 @@ public record ServerConfig(
         List<MemberUrl> advertiseClientUrls,
         InitialCluster cluster,
         boolean existing,
+        @Nullable StatefulSetConfig statefulSet,
         boolean strictReconfigCheck,
         int learnersMax,
         int leaderPriority,
@@ -163,6 +165,7 @@ public record ServerConfig(
                         cluster,
                         flags.get(ServerFlags.INITIAL_CLUSTER_STATE).equals("existing")
                                 || data.hasMatchingMember(flags, directory, cluster, warnings),
+                        StatefulSetConfig.of(flags),
                         flags.get(ServerFlags.STRICT_RECONFIG_CHECK),
                         flags.get(ServerFlags.MAX_LEARNERS, warnings).intValue(),
                         flags.get(ServerFlags.LEADER_PRIORITY, warnings).intValue(),

@@ -119,6 +119,20 @@ public final class ServerFlags {
                     .help(
                             "Text from which the cluster and member IDs are derived. Give each"
                                     + " cluster its own.");
+    public static final Flag<String> KUBERNETES_STATEFULSET =
+            CLUSTER.flag("kubernetes-statefulset", text("NAMESPACE/NAME"))
+                    .help(
+                            "Keep the members equal to the pods of this StatefulSet, and replace"
+                                    + " one that has lost its data. The Helm chart sets it. Not in"
+                                    + " etcd.");
+    public static final Flag<String> KUBERNETES_CREDENTIALS =
+            CLUSTER.flag(
+                            "kubernetes-credentials",
+                            text("DIR"),
+                            "/var/run/secrets/kubernetes.io/serviceaccount")
+                    .help(
+                            "Directory with the files token and ca.crt for the Kubernetes API. Not"
+                                    + " in etcd.");
     public static final Flag<Boolean> STRICT_RECONFIG_CHECK =
             CLUSTER.flag("strict-reconfig-check", SWITCH, true)
                     .help("Reject membership changes that could cost the cluster its quorum.");

@@ -105,6 +105,11 @@ public final class DirectoryLayout {
         return identity != null && identity.clusterId() == bootstrap.clusterId();
     }
 
+    /** Whether a release after 0.5.0 has started on this {@code member/}, in this directory. */
+    boolean wasStarted() {
+        return identity != null && isMarked(directory, identity);
+    }
+
     /** Whether {@code member/cluster} fails its checksum or cannot be read. */
     public boolean isBootstrapDamaged() {
         return selfContained && cluster.readOriginal() == null;

@@ -27,15 +27,20 @@ public record RemovalMarker(Path directory, ClusterRecord bootstrap, Stop next) 
 
     /** Throws if an earlier run recorded the removal of this member. */
     static void check(Path directory, ClusterRecord bootstrap) throws StartupException {
+        if (exists(directory, bootstrap)) {
+            throw StartupException.removed(
+                    "this member was removed from the cluster; its data directory can be deleted");
+        }
+    }
+
+    /** Whether an earlier run recorded the removal of this member. */
+    static boolean exists(Path directory, ClusterRecord bootstrap) {
         Path file = directory.resolve(FILE);
         try {
-            if (Files.exists(file) && Files.readAllLines(file).equals(List.of(text(bootstrap)))) {
-                throw StartupException.removed(
-                        "this member was removed from the cluster; its data directory can be"
-                                + " deleted");
-            }
+            return Files.exists(file) && Files.readAllLines(file).equals(List.of(text(bootstrap)));
         } catch (IOException unreadable) {
             LOG.log(Level.WARNING, "ignoring " + file + ", which cannot be read");
+            return false;
         }
     }
 

@@ -19,6 +19,8 @@ import io.jangada.raft.ServerId;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.config.StatefulSetConfig;
+import io.jangada.server.kubernetes.ClusterEntry;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.memory.RaftShare;
 import io.jangada.server.peer.NettyPeerSockets;
@@ -59,9 +61,17 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
     /** The directory before this start has changed it. */
     private final DirectoryLayout found;
 
+    /** The record with which the leader has added this pod, if it has. */
+    private final @Nullable ClusterRecord admitted;
+
     private @Nullable MonitoredDisk recovering;
 
-    private ServerBootstrap(ServerConfig config, MemoryBudget budget, StoreDirectory store) {
+    private ServerBootstrap(
+            ServerConfig config,
+            MemoryBudget budget,
+            StoreDirectory store,
+            @Nullable ClusterRecord admitted) {
+        this.admitted = admitted;
         this.config = config;
         this.budget = budget;
         this.store = store;
@@ -77,11 +87,41 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
      */
     public static Host<?> open(ServerConfig config, MemoryBudget budget, StoreDirectory store)
             throws StartupException {
-        ServerBootstrap bootstrap = new ServerBootstrap(config, budget, store);
+        HostEnvironment environment = HostEnvironment.system(NettyPeerSockets::new);
+        StatefulSetConfig set = config.statefulSet();
+        if (set == null) {
+            return open(new ServerBootstrap(config, budget, store, null), environment);
+        }
+        SeedClient seeds =
+                new SeedClient(environment, config.cluster().token(), config.security().peers());
+        ClusterEntry entry = ClusterEntry.of(set, seeds);
+        PodDirectory pod = new PodDirectory(config);
+        ClusterEntry.Volume volume = pod.classify(entry::confirmsRemoval);
+        ClusterRecord admitted = volume == null ? null : entry.await(volume, environment);
+        if (admitted != null) {
+            pod.discardMember();
+        }
+        Host<?> host = open(new ServerBootstrap(config, budget, store, admitted), environment);
+        if (volume != null && admitted == null) {
+            try {
+                // Only now, or a crash could leave a founded cluster without any member.
+                entry.recordFounding(environment);
+            } catch (StartupException interrupted) {
+                try (host) {
+                    throw interrupted;
+                }
+            }
+        }
+        return host;
+    }
+
+    private static Host<?> open(ServerBootstrap bootstrap, HostEnvironment environment)
+            throws StartupException {
+        ServerConfig config = bootstrap.config;
         Host<StartupException> host =
                 new Host<>(
                         bootstrap.directory,
-                        HostEnvironment.system(NettyPeerSockets::new),
+                        environment,
                         config.cluster().token(),
                         config.security().peers());
         try {
@@ -149,6 +189,9 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
 
     @Override
     public ClusterRecord newRecord(SeedClient seeds) throws StartupException {
+        if (admitted != null) {
+            return admitted;
+        }
         return config.existing() ? join(seeds) : foundOrRejoin(seeds);
     }
 

@@ -8,9 +8,11 @@ import io.jangada.node.Part;
 import io.jangada.node.Stop;
 import io.jangada.server.admission.AdmissionController;
 import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.StatefulSetConfig;
 import io.jangada.server.datadir.StoreScrubber;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.http.EventLoops;
+import io.jangada.server.kubernetes.MembershipReconciler;
 import io.jangada.server.schedule.Scheduler;
 
 import java.security.SecureRandom;
@@ -77,6 +79,12 @@ final class Housekeeping implements AutoCloseable {
         node.addListener(ReadinessMonitor.listener(readinessSlot::wake));
         readinessSlot.start(readiness);
         admission.monitor(EventLoops.connections(), scheduler, state.clock);
+        StatefulSetConfig set = config.statefulSet();
+        if (set != null) {
+            scheduler
+                    .newBlockingSlot("following the StatefulSet")
+                    .start(new MembershipReconciler(set, replica, state.clock));
+        }
         AutoCompaction.Policy retention = config.compaction();
         if (retention != null) {
             scheduler

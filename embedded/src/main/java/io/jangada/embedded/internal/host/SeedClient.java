@@ -21,6 +21,8 @@ import java.util.function.Predicate;
 
 /** Asks running members for their cluster's identity and configuration. All methods block. */
 public record SeedClient(HostEnvironment environment, String token, @Nullable PeerTls tls) {
+    private static final System.Logger LOG = System.getLogger(SeedClient.class.getName());
+
     /**
      * How long to retry while some member does not respond; it may be the only one that is current.
      */
@@ -119,6 +121,26 @@ public record SeedClient(HostEnvironment environment, String token, @Nullable Pe
         }
     }
 
+    /**
+     * Asks each of {@code seeds} once, until a response contains the member. Returns the responses
+     * by URL.
+     */
+    public Map<String, Joining> askOnce(List<String> seeds, Query query) {
+        Map<String, Joining> responses = new LinkedHashMap<>();
+        for (String url : seeds) {
+            try {
+                Joining response = fetch(url, query);
+                responses.put(url, response);
+                if (query.containsMember().test(response)) {
+                    break;
+                }
+            } catch (IOException failure) {
+                LOG.log(System.Logger.Level.DEBUG, url + " did not respond: " + failure);
+            }
+        }
+        return responses;
+    }
+
     private Joining fetch(String url, Query query) throws IOException {
         Address peer = Address.ofListener(url);
         if (peer == null) {
@@ -140,7 +162,8 @@ public record SeedClient(HostEnvironment environment, String token, @Nullable Pe
         return allResponded ? FULL_RESPONSE_WAIT : PARTIAL_RESPONSE_WAIT;
     }
 
-    private static boolean hasMajority(Joining response, Map<String, Joining> responses) {
+    /** Whether a majority of the voters in {@code response} have given that same response. */
+    public static boolean hasMajority(Joining response, Map<String, Joining> responses) {
         long agreeing =
                 response.members().voters().stream()
                         .map(voter -> response.addresses().urls().getOrDefault(voter, List.of()))

@@ -31,11 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -48,6 +50,14 @@ final class HelmChartIT {
     private static final String RESTORE = "/etc/jangada/scripts/restore.sh";
     private static final String IMAGE = "--set=image.repository=registry.example/jangada";
     private static final String CHART = DeployFiles.CHART.toString();
+
+    /** The StatefulSet of the chart of 0.6.0, whose number of members was fixed. */
+    private static final String EARLIER_CHART =
+            DeployFiles.CHART
+                    .resolve("../../../server/src/it/charts/fixed-members")
+                    .normalize()
+                    .toString();
+
     private static final TestCertificates CERTIFICATES = certificates();
 
     /** The API server's own store. */
@@ -121,10 +131,11 @@ final class HelmChartIT {
         Container shell = kubelet.container(first);
         assertThat(shell.command()).contains("--max-cluster-version=1");
         TestProcess survivor = containers.start(shell);
-        assertAliveButNotReady(kubelet, first);
+        survivor.awaitLine("these have not: jangada-1, jangada-2");
 
         List<TestProcess> others = start(kubelet, pods.subList(1, 3));
         pods.forEach(pod -> kubelet.await(pod, "readinessProbe"));
+        awaitVoters(survivor, 3);
         containers.jangadaOk(shell, "put", "greeting", "hello");
         assertThat(connects(first, 2379, "root")).isTrue();
         assertThat(connects(first, 2379)).as("a client without a certificate").isFalse();
@@ -162,7 +173,7 @@ final class HelmChartIT {
     }
 
     @Test
-    void backupRestoresIntoNewReleaseWhoseMemberCanBeReplaced() throws IOException {
+    void restoredReleaseReplacesALostVolumeAndShrinksToThatPod() throws IOException {
         Path backup = backUpSingleMemberWithPassword();
         LocalKubelet kubelet = namespace("restored");
         helmOk(kubelet, "install", "restore.enabled=true");
@@ -171,57 +182,207 @@ final class HelmChartIT {
         restore(kubelet, pods, backup);
         List<TestProcess> members = start(kubelet, pods);
         pods.forEach(pod -> kubelet.await(pod, "readinessProbe"));
-        Container shell = kubelet.container(pods.getLast());
-        assertThat(containers.jangadaOk(shell, "--user=root:secret", "get", "greeting"))
-                .isEqualTo("greeting\nhello\n");
-
-        helmOk(kubelet, "upgrade", "restore.enabled=false");
-        String generation = generation(kubelet);
-        helmOk(kubelet, "upgrade", "initialClusterState=existing");
-        assertThat(generation(kubelet)).as("no pod restarts").isEqualTo(generation);
-        members.getFirst().close();
-        removeAndAdd(shell, "jangada-0");
-        String claim = "pvc/data-jangada-0";
-        String oldUid = text(kubelet.get(claim), "metadata.uid");
-        // kubectl 1.34 can mistake a replacement for the deleted object (Kubernetes issue 135562).
-        kubernetes.kubectlOk("delete", "--wait=false", "-n", "restored", claim, "pod/jangada-0");
-        containers.loseVolume("data-jangada-0");
         Await.sparingly(
-                "a new claim",
-                () -> {
-                    ExitResult found = kubernetes.kubectl("get", "-n", "restored", claim, "-ojson");
-                    return found.status() == 0 && !found.out().contains(oldUid);
-                });
-        JsonObject replacement = kubelet.awaitPods(MEMBERS, 3).getFirst();
-        containers.start(kubelet.container(replacement));
-        kubelet.await(replacement, "readinessProbe");
+                "the cluster is recorded",
+                () -> kubelet.get("configmap/jangada-membership").has("data"));
+
+        members.getFirst().close();
+        containers.loseVolume("data-jangada-0");
+        Container init = kubelet.initContainer(pods.getFirst());
+        assertThat(containers.exec(init, init.command()))
+                .as("the init container waits for no second restore")
+                .isEqualTo(new ExitResult("", 0));
+        Container replacement = kubelet.container(pods.getFirst());
+        containers.start(replacement);
+        kubelet.await(pods.getFirst(), "readinessProbe");
+
+        helmOk(kubelet, "upgrade", "restore.enabled=true,replicas=1");
+        members.subList(1, 3).forEach(member -> member.signal("TERM"));
+        members.subList(1, 3).forEach(TestProcess::awaitExit);
+        assertThat(containers.jangadaOk(replacement, "--user=root:secret", "get", "greeting"))
+                .isEqualTo("greeting\nhello\n");
     }
 
     @Test
-    void refusesToChangeTheMembersOfARelease() throws IOException {
-        LocalKubelet kubelet = namespace("fixed");
-        helmOk(kubelet, "install", "replicas=3");
-        kubelet.awaitPods(MEMBERS, 3);
-        for (String change : List.of("replicas=5", "tls.secretName=a", "clusterDomain=b")) {
-            assertThat(helm(kubelet, "upgrade", change).out()).contains("cannot be changed");
+    @Tag("slow")
+    void replicasChangeTheMembersAndLostVolumesFoundNoCluster() throws IOException {
+        LocalKubelet kubelet = namespace("scaled");
+        createTlsSecrets(kubelet);
+        String tls = "tls.secretName=members,tls.clientSecretName=root";
+        helmOk(kubelet, "install", tls, "replicas=3");
+        List<JsonObject> pods = kubelet.awaitPods(MEMBERS, 3);
+        kubelet.publishServices();
+        List<TestProcess> members = start(kubelet, pods);
+        TestProcess first = members.getFirst();
+        awaitVoters(first, 3);
+        Container shell = kubelet.container(pods.getFirst());
+        containers.jangadaOk(shell, "put", "greeting", "hello");
+
+        // The leader is among the pods that go.
+        first.signal("TERM");
+        assertThat(first.awaitExit()).as("a restart removes no member").isZero();
+        first = containers.start(shell);
+        kubelet.await(pods.getFirst(), "readinessProbe");
+        String revision = revision(kubelet);
+        helmOk(kubelet, "upgrade", tls, "replicas=1");
+        members.subList(1, 3).forEach(member -> member.signal("TERM"));
+        members.subList(1, 3).forEach(TestProcess::awaitExit);
+        assertThat(containers.jangadaOk(shell, "member", "list")).hasLineCount(1);
+        containers.jangadaOk(shell, "put", "greeting", "again");
+
+        // One of the old volumes does not know that its member was removed.
+        Files.deleteIfExists(containers.volume("data-jangada-2").resolve("data/removed"));
+        helmOk(kubelet, "upgrade", tls, "replicas=3");
+        pods = kubelet.awaitPods(MEMBERS, 3);
+        assertThat(revision(kubelet)).as("no pod restarts").isEqualTo(revision);
+        List<TestProcess> added = start(kubelet, pods.subList(1, 3));
+        pods.forEach(pod -> kubelet.await(pod, "readinessProbe"));
+        assertThat(containers.jangadaOk(kubelet.container(pods.getLast()), "get", "greeting"))
+                .isEqualTo("greeting\nagain\n");
+
+        first.close();
+        added.forEach(TestProcess::close);
+        for (JsonObject pod : pods) {
+            containers.loseVolume("data-" + name(pod));
+        }
+        for (TestProcess empty : start(kubelet, pods)) {
+            empty.awaitLine("It founds no cluster, because one has existed");
+        }
+    }
+
+    @Test
+    void continuousBackupRestoresARevisionOnlyOnce() throws IOException {
+        LocalKubelet kubelet = namespace("continuous");
+        createSharedClaim(kubelet);
+        String backup =
+                "replicas=1,continuousBackup.to=/backups/db,continuousBackup.existingClaim=shared";
+        helmOk(kubelet, "install", backup);
+        JsonObject pod = kubelet.awaitPods(MEMBERS, 1).getFirst();
+        kubelet.publishServices();
+        Container shell = kubelet.container(pod);
+        try (TestProcess _ = containers.start(shell)) {
+            kubelet.await(pod, "readinessProbe");
+            Await.sparingly("the first full backup", () -> lists(shell, "restorable from"));
+            containers.jangadaOk(shell, "put", "greeting", "hello");
+            containers.jangadaOk(shell, "put", "greeting", "mistake");
+            Await.sparingly("the changes are backed up", () -> lists(shell, "to revision 3"));
+        }
+        kubernetes.kubectlOk(
+                "delete",
+                "-n",
+                "continuous",
+                "--wait=false",
+                "sts/jangada",
+                "cm/jangada-membership");
+        kubelet.awaitPods(MEMBERS, 0);
+        containers.loseVolume("data-jangada-0");
+
+        helmOk(kubelet, "upgrade", backup, "restore.from=/backups/db,restore.toRevision=2");
+        pod = kubelet.awaitPods(MEMBERS, 1).getFirst();
+        Container init = kubelet.initContainer(pod);
+        ExitResult restored = containers.exec(init, init.command());
+        assertThat(restored.status()).as(restored.out()).isZero();
+        try (TestProcess _ = containers.start(kubelet.container(pod))) {
+            kubelet.await(pod, "readinessProbe");
+            assertThat(containers.jangadaOk(shell, "get", "greeting"))
+                    .isEqualTo("greeting\nhello\n");
         }
 
-        Path rendered = folder.resolve("rendered.yaml");
-        Files.writeString(rendered, helmOk(kubelet, "template", "replicas=5"));
-        ExitResult applied = kubernetes.kubectl("apply", "--dry-run=server", "-f", "" + rendered);
-        assertThat(applied.out()).contains("The StatefulSet \"jangada\" is invalid");
-        assertThat(text(kubelet.get("statefulset/jangada"), "spec.replicas")).isEqualTo("3");
+        containers.loseVolume("data-jangada-0");
+        init = kubelet.initContainer(pod);
+        assertThat(containers.exec(init, init.command()).out()).startsWith("not restoring");
+        assertThat(containers.volume("data-jangada-0")).isEmptyDirectory();
+    }
 
-        kubernetes.kubectlOk("scale", "-n", "fixed", "statefulset/jangada", "--replicas=4");
-        TestProcess extra =
-                containers.start(kubelet.container(kubelet.awaitPods(MEMBERS, 4).getLast()));
-        assertThat(extra.awaitExit()).isEqualTo(JangadaCommand.NOT_STARTED);
-        assertThat(extra.log()).contains("does not contain this member's name, jangada-3");
+    private boolean lists(Container shell, String moment) {
+        List<String> list = List.of("jangada", "backup", "list", "--from=/backups/db");
+        return containers.exec(shell, list).out().contains(moment);
+    }
 
-        kubernetes.kubectlOk("delete", "-n", "fixed", "statefulset/jangada");
-        assertThat(helm(kubelet, "upgrade", "replicas=5").out())
+    private void createSharedClaim(LocalKubelet kubelet) throws IOException {
+        String claim =
+                """
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata: {name: shared}
+                spec: {accessModes: [ReadWriteMany], resources: {requests: {storage: 1Gi}}}
+                """;
+        Path file = Files.writeString(folder.resolve("claim.yaml"), claim);
+        kubernetes.kubectlOk("create", "-n", kubelet.namespace(), "-f", file.toString());
+    }
+
+    @Test
+    void releaseOfTheEarlierChartUpgradesInPlace() throws IOException {
+        LocalKubelet kubelet = namespace("earlier");
+        ExitResult installed = helm("jangada", EARLIER_CHART, kubelet, "install", "replicas=3");
+        assertThat(installed.status()).as(installed.out()).isZero();
+        kubelet.awaitPods(MEMBERS, 3);
+        assertThat(helm(kubelet, "upgrade", "replicas=1").out())
+                .contains("while jangada-0 runs from an earlier chart");
+
+        helmOk(kubelet, "upgrade", "--reuse-values");
+        assertThat(applyRendered(kubelet, "replicas=3").status()).isZero();
+        assertThat(applyRendered(kubelet, "replicas=5").out())
+                .contains("The StatefulSet \"jangada\" is invalid");
+        assertThat(applyRendered(kubelet, "replicas=5,initialReplicas=3").status()).isZero();
+        for (String change : List.of("tls.secretName=a", "clusterDomain=b")) {
+            assertThat(helm(kubelet, "upgrade", change).out()).contains("cannot be changed");
+        }
+        kubernetes.kubectlOk("delete", "-n", "earlier", "statefulset/jangada");
+        assertThat(helm(kubelet, "upgrade", "clusterDomain=b").out())
                 .as("while the volumes remain")
                 .contains("cannot be changed");
+    }
+
+    @Test
+    @Tag("slow")
+    void membersOfTheEarlierChartKeepTheirDataAndGrowByTwo() throws IOException {
+        LocalKubelet kubelet = namespace("grown");
+        ExitResult installed = helm("jangada", EARLIER_CHART, kubelet, "install", "replicas=3");
+        assertThat(installed.status()).as(installed.out()).isZero();
+        List<JsonObject> pods = kubelet.awaitPods(MEMBERS, 3);
+        kubelet.publishServices();
+        List<TestProcess> members = start(kubelet, pods);
+        pods.forEach(pod -> kubelet.await(pod, "readinessProbe"));
+        containers.jangadaOk(kubelet.container(pods.getFirst()), "put", "greeting", "hello");
+
+        helmOk(kubelet, "upgrade", "replicas=3");
+        for (JsonObject pod : pods.reversed()) {
+            Await.sparingly(name(pod) + " is updated", () -> updatePod(kubelet, name(pod)));
+        }
+        pods = kubelet.awaitPods(MEMBERS, 3);
+        for (int i = 2; i >= 0; i--) {
+            members.get(i).signal("TERM");
+            assertThat(members.get(i).awaitExit()).isZero();
+            members.set(i, containers.start(kubelet.container(pods.get(i))));
+            kubelet.await(pods.get(i), "readinessProbe");
+        }
+        helmOk(kubelet, "upgrade", "replicas=5");
+        pods = kubelet.awaitPods(MEMBERS, 5);
+        kubelet.publishServices();
+        start(kubelet, pods.subList(3, 5));
+        awaitVoters(members.getFirst(), 5);
+        kubelet.await(pods.getLast(), "readinessProbe");
+        assertThat(containers.jangadaOk(kubelet.container(pods.getLast()), "get", "greeting"))
+                .isEqualTo("greeting\nhello\n");
+    }
+
+    /** Deletes a pod of the earlier chart, as a rollout would if pods reported their readiness. */
+    private static boolean updatePod(LocalKubelet kubelet, String pod) {
+        ExitResult found =
+                kubernetes.kubectl("get", "-n", kubelet.namespace(), "pod", pod, "-ojson");
+        boolean isUpdated = found.out().contains("--kubernetes-statefulset");
+        if (found.status() == 0 && !isUpdated) {
+            kubernetes.kubectl("delete", "--wait=false", "-n", kubelet.namespace(), "pod", pod);
+        }
+        return isUpdated;
+    }
+
+    /** Tries what a GitOps tool does, which renders the chart without access to the cluster. */
+    private ExitResult applyRendered(LocalKubelet kubelet, String values) throws IOException {
+        Path rendered = folder.resolve("rendered.yaml");
+        Files.writeString(rendered, helmOk(kubelet, "template", values));
+        return kubernetes.kubectl("apply", "--dry-run=server", "-f", rendered.toString());
     }
 
     /** The values that the other tests leave at their defaults. */
@@ -236,10 +397,18 @@ final class HelmChartIT {
                 "image.pullSecrets={registry},nodeSelector.disk=ssd,podAnnotations.team=a",
                 "tolerations[0].operator=Exists,extraArgs={--log-format=json}",
                 "javaOptions=-Xss1m,persistence.storageClass=fast,backup.storageClass=cheap",
-                "backup.enabled=true,backup.reader=true");
+                "backup.enabled=true,backup.reader=true,serviceAccount.annotations.role=backups",
+                "continuousBackup.to=s3://bucket/a,continuousBackup.credentialsSecretName=aws",
+                "restore.from=s3://bucket/b,restore.toTime=2030-01-31T12:00:00Z");
+        assertThat(text(kubelet.get("sa/jangada"), "metadata.annotations.role"))
+                .isEqualTo("backups");
         JsonObject member = kubelet.awaitPods(MEMBERS, 5).getFirst();
         assertThat(member.get("spec").toString())
                 .contains("preferredDuringScheduling", "--log-format=json", "-Xss1m", "\"ssd\"");
+        assertThat(objects(member, "spec.containers").toString())
+                .contains("--backup-to=s3://bucket/a", "--backup-retention=168h", "\"aws\"");
+        assertThat(objects(member, "spec.initContainers").toString())
+                .contains("--from=s3://bucket/b", "--to-time=2030-01-31T12:00:00Z", "\"aws\"");
         JsonObject reader = kubelet.get("pod/jangada-backup-reader");
         assertThat(objects(kubelet.get("services"), "items"))
                 .hasSize(2)
@@ -324,6 +493,7 @@ final class HelmChartIT {
         ExitResult installed =
                 helm(
                         "single",
+                        CHART,
                         kubelet,
                         "install",
                         "replicas=1,backup.enabled=true,backup.passwordSecretName=root");
@@ -370,24 +540,10 @@ final class HelmChartIT {
         }
     }
 
-    /** Both changes are refused until the members have been connected for five seconds. */
-    private void removeAndAdd(Container shell, String member) {
-        String[] listed =
-                containers
-                        .jangadaOk(shell, "member", "list")
-                        .lines()
-                        .map(line -> line.split(", ", -1))
-                        .filter(fields -> fields[2].equals(member))
-                        .findFirst()
-                        .orElseThrow();
-        String root = "--user=root:secret";
-        Await.sparingly(
-                "the member is removed",
-                () -> containers.jangada(shell, root, "member", "remove", listed[0]).status() == 0);
-        String urls = "--peer-urls=" + listed[3];
-        Await.sparingly(
-                "the member is added",
-                () -> containers.jangada(shell, root, "member", "add", member, urls).status() == 0);
+    /** Waits until the log of a member that has run from the start shows so many voters. */
+    private static void awaitVoters(TestProcess member, int count) {
+        Pattern voters = Pattern.compile("voters: [^;,\\n]+(, [^;,\\n]+){" + (count - 1) + "}");
+        Await.sparingly(count + " voters", () -> voters.matcher(member.log()).find());
     }
 
     private List<TestProcess> start(LocalKubelet kubelet, List<JsonObject> pods)
@@ -399,8 +555,9 @@ final class HelmChartIT {
         return started;
     }
 
-    private static String generation(LocalKubelet kubelet) {
-        return text(kubelet.get("statefulset/jangada"), "metadata.generation");
+    /** The revision of the pod template, whose change restarts the pods. */
+    private static String revision(LocalKubelet kubelet) {
+        return text(kubelet.get("statefulset/jangada"), "status.updateRevision");
     }
 
     private static List<String> files(Path directory) throws IOException {
@@ -416,7 +573,9 @@ final class HelmChartIT {
         Await.sparingly(
                 "the namespace has its service account",
                 () -> kubernetes.kubectl("get", "-n", name, "sa/default").status() == 0);
-        return new LocalKubelet(kubernetes, name, containers);
+        String server = "--output=jsonpath={.clusters[0].cluster.server}";
+        URI api = URI.create(kubernetes.kubectlOk("config", "view", server));
+        return new LocalKubelet(kubernetes, api, CERTIFICATES.file("ca.crt"), name, containers);
     }
 
     private String helmOk(LocalKubelet kubelet, String command, String... values) {
@@ -427,15 +586,15 @@ final class HelmChartIT {
     }
 
     private ExitResult helm(LocalKubelet kubelet, String command, String... values) {
-        return helm("jangada", kubelet, command, values);
+        return helm("jangada", CHART, kubelet, command, values);
     }
 
     private ExitResult helm(
-            String release, LocalKubelet kubelet, String command, String... values) {
-        List<String> helm = new ArrayList<>(List.of("helm", command, release, CHART, IMAGE));
+            String release, String chart, LocalKubelet kubelet, String command, String... values) {
+        List<String> helm = new ArrayList<>(List.of("helm", command, release, chart, IMAGE));
         helm.add("--namespace=" + kubelet.namespace());
         helm.add("--kubeconfig=" + controlPlaneFolder.resolve("config"));
-        Stream.of(values).forEach(each -> helm.add("--set=" + each));
+        Stream.of(values).forEach(each -> helm.add(each.startsWith("--") ? each : "--set=" + each));
         return TestProcess.run(folder, helm);
     }
 }

@@ -53,6 +53,11 @@ final class HelmValuesIT {
                     resources.limits.memory=2048m        | memory
                     maxClusterVersion=0                  | maxClusterVersion
                     backup.keep=0                        | keep
+                    continuousBackup.to=/tmp             | continuousBackup/to
+                    continuousBackup.to=/backups         | set continuousBackup.existingClaim
+                    restore.from=/backups/a              | set continuousBackup.existingClaim
+                    restore.toRevision=5                 | need restore.from
+                    restore.toTime=2030-01-31T12:00:00   | restore/toTime
                     tls.clientSecretName=root            | set tls.secretName too
                     tls.secretName=a,backup.enabled=true | set tls.clientSecretName
                     """)

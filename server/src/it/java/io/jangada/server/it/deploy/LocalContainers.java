@@ -181,7 +181,7 @@ final class LocalContainers implements AutoCloseable {
 
     /** Replaces a volume with an empty one. */
     void loseVolume(String name) throws IOException {
-        Files.move(volume(name), folder.resolve("volumes").resolve(name + ".lost"));
+        Files.move(volume(name), Files.createTempDirectory(folder, "lost").resolve(name));
         volume(name);
     }
 

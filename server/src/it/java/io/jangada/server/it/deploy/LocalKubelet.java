@@ -35,7 +35,11 @@ import java.util.regex.Pattern;
  * their probes. It reports no status back, and knows only the fields that the chart uses.
  */
 record LocalKubelet(
-        KubernetesControlPlane kubernetes, String namespace, LocalContainers containers) {
+        KubernetesControlPlane kubernetes,
+        URI api,
+        Path apiCa,
+        String namespace,
+        LocalContainers containers) {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\((\\w+)\\)");
 
     /** Returns an object, such as {@code pod/NAME}, or a list of objects. */
@@ -87,7 +91,7 @@ record LocalKubelet(
                 .containsAll(at(service, "spec.selector").getAsJsonObject().entrySet());
     }
 
-    /** Prepares the pod's only container. */
+    /** Prepares the pod's only container, with a token of its service account. */
     Container container(JsonObject pod) throws IOException {
         return prepare(pod, mainContainer(pod));
     }
@@ -103,6 +107,8 @@ record LocalKubelet(
 
     private Container prepare(JsonObject pod, JsonObject container) throws IOException {
         Map<String, String> environment = new LinkedHashMap<>();
+        environment.put("KUBERNETES_SERVICE_HOST", api.getHost());
+        environment.put("KUBERNETES_SERVICE_PORT", "" + api.getPort());
         for (JsonObject variable : objects(container, "env")) {
             environment.put(
                     text(variable, "name"),
@@ -148,10 +154,9 @@ record LocalKubelet(
 
     private Map<String, String> data(String kind, String name) {
         Map<String, String> data = new HashMap<>();
-        get(kind, name)
-                .getAsJsonObject("data")
-                .asMap()
-                .forEach((key, value) -> data.put(key, value.getAsString()));
+        if (get(kind, name).get("data") instanceof JsonObject entries) {
+            entries.asMap().forEach((key, value) -> data.put(key, value.getAsString()));
+        }
         if (kind.equals("secret")) {
             data.replaceAll((_, value) ->
                     new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8));
@@ -166,6 +171,14 @@ record LocalKubelet(
         }
         Path directory = containers.volume(name(pod) + "." + text(volume, "name"));
         if (volume.has("emptyDir")) {
+            return directory;
+        }
+        if (volume.has("projected")) {
+            String account = text(pod, "spec.serviceAccountName");
+            Files.writeString(
+                    directory.resolve("token"),
+                    kubernetes.kubectlOk("create", "token", account, "-n", namespace));
+            Files.writeString(directory.resolve("ca.crt"), Files.readString(apiCa));
             return directory;
         }
         String kind = volume.has("secret") ? "secret" : "configMap";

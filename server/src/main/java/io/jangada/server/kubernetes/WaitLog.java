@@ -1,0 +1,29 @@
+package io.jangada.server.kubernetes;
+
+import io.jangada.node.Clock;
+
+import java.lang.System.Logger.Level;
+import java.util.concurrent.TimeUnit;
+
+/** Logs the reason for a wait when it changes, and again every 30 seconds. */
+final class WaitLog {
+    private static final System.Logger LOG = System.getLogger(WaitLog.class.getName());
+    private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final Clock clock;
+    private String last = "";
+    private long lastNanos;
+
+    WaitLog(Clock clock) {
+        this.clock = clock;
+    }
+
+    void report(String reason) {
+        long now = clock.now();
+        if (!reason.equals(last) || now - lastNanos >= REPEAT_NANOS) {
+            last = reason;
+            lastNanos = now;
+            LOG.log(Level.WARNING, reason);
+        }
+    }
+}
