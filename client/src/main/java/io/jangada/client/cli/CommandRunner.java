@@ -28,6 +28,7 @@ import io.jangada.client.cli.mirror.MirrorCommand;
 import io.jangada.client.cli.output.EtcdctlErrors;
 import io.jangada.client.cli.output.ResultPrinter;
 import io.jangada.client.cli.output.TablePrinter;
+import io.jangada.client.cli.revert.RevertCommand;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.cli.text.CommandException;
@@ -82,7 +83,7 @@ public final class CommandRunner {
      *
      * @param arguments as {@link ByteText}, one char per byte
      * @return 0 on success, 1 on failure, 130 if interrupted; {@code lock} returns its program's
-     *     status
+     *     status, and {@code revert} 2 if it has skipped keys
      */
     public static int run(
             List<String> arguments, Map<String, String> environment, CommandConsole console) {
@@ -159,6 +160,9 @@ public final class CommandRunner {
             case "make-mirror" ->
                     new MirrorCommand(flags, settings, console, MirrorCommand.REPORT_INTERVAL)
                             .run(client());
+            case "revert" -> {
+                return new RevertCommand(flags, settings, environment, console).run(client());
+            }
             case "downgrade" -> downgrade();
             case "move-leader" -> moveLeader();
             case "snapshot" -> {

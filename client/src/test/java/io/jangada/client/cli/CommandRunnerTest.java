@@ -556,6 +556,8 @@ final class CommandRunnerTest {
         String script = run(Map.of(), "completion", "bash").out();
         assertThat(script).contains("grant-permission", "--print-value-only");
         assertThat(script).contains(" server demo ", "save status restore");
+        assertThat(script)
+                .contains(" revert ", "--base-revision", " backup ", "list verify export");
         Process shell = new ProcessBuilder("bash").redirectErrorStream(true).start();
         try (OutputStream in = shell.getOutputStream()) {
             in.write((script + "\ncomplete -p jangada\n").getBytes(ISO_8859_1));

@@ -25,7 +25,8 @@ import java.util.concurrent.Callable;
         subcommands = {
             BackupCommand.ListCommand.class,
             BackupCommand.CheckCommand.class,
-            BackupCommand.ExportCommand.class
+            BackupCommand.ExportCommand.class,
+            BackupPairsCommand.class
         },
         mixinStandardHelpOptions = true)
 @SuppressWarnings("SystemOut")

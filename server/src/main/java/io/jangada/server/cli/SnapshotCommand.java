@@ -124,7 +124,7 @@ public final class SnapshotCommand implements Callable<Integer> {
      *
      * @param temporaryDirectory where the keys of a large file in etcd's format are sorted
      */
-    private static RestoreSource read(Path file, HashCheck hashCheck, Path temporaryDirectory)
+    static RestoreSource read(Path file, HashCheck hashCheck, Path temporaryDirectory)
             throws StartupException {
         try (ProgressLine progress = ProgressLine.onStderr()) {
             LongConsumer onProgress = progress.percentage("checking " + file, Files.size(file));

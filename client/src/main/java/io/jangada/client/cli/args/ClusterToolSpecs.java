@@ -3,8 +3,8 @@ package io.jangada.client.cli.args;
 import static io.jangada.client.cli.args.CommandSpecs.NAME;
 
 /**
- * Defines the flags and help of the {@code make-mirror}, {@code downgrade} and {@code check}
- * commands.
+ * Defines the flags and help of the {@code make-mirror}, {@code revert}, {@code downgrade} and
+ * {@code check} commands.
  */
 final class ClusterToolSpecs {
     private ClusterToolSpecs() {}
@@ -63,6 +63,55 @@ final class ClusterToolSpecs {
         mirror.addExamples(
                 NAME + " make-mirror 10.0.1.1:2379",
                 NAME + " make-mirror --prefix app/ --dest-prefix copy/ 10.0.1.1:2379");
+    }
+
+    static void addRevert(CommandDefinition root) {
+        CommandDefinition revert =
+                root.addCommand(
+                        "revert",
+                        "--prefix <text> --to-revision <n>",
+                        "Puts keys back as they were, with new writes.",
+                        "Prints the difference, and changes nothing without --yes. Skips keys that"
+                                + " have changed since the base revision, and keys whose lease is"
+                                + " gone. With --yes, exits with 2 if it has skipped any.");
+        root.requireFullName(revert);
+        revert.addString("--prefix", "Revert the keys with this prefix (required).", "<text>");
+        revert.addBoolean("--all-keys", "Revert the whole store, in place of --prefix.");
+        revert.addString(
+                "--to-revision",
+                "Go back to this revision (required; with --from, default: the backup's newest).",
+                "<n>");
+        revert.addString(
+                "--from",
+                "Read a backup file, or the directory or s3://BUCKET/PREFIX of --backup-to"
+                        + " (default: the store's history).",
+                "<backup>");
+        revert.addString(
+                "--to-time",
+                "Go back to this time of a continuous backup, such as 2030-01-31T12:00:00Z"
+                        + " (default: use --to-revision).",
+                "<time>");
+        revert.addString(
+                "--base-revision",
+                "Compute the difference from this revision, which a preview prints (default: the"
+                        + " current one).",
+                "<n>");
+        revert.addBoolean("--yes", "Write the difference.");
+        revert.addBoolean(
+                "--detach-leases", "Write the keys whose lease is gone as permanent keys.");
+        revert.addString(
+                "--max-txn-ops",
+                "Write at most this many keys per transaction (default: 128).",
+                "<n>");
+        revert.addString(
+                "--max-txn-bytes",
+                "Send at most this many bytes per transaction (default: 1048576).",
+                "<n>");
+        revert.addExamples(
+                NAME + " revert --prefix app/ --to-revision 41",
+                NAME + " revert --prefix app/ --to-revision 41 --base-revision 57 --yes",
+                NAME + " revert --prefix app/ --from backup.db",
+                NAME + " revert --prefix app/ --from /backups --to-time 2030-01-31T12:00:00Z");
     }
 
     static void addDowngrade(CommandDefinition root) {

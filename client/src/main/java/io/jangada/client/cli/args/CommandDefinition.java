@@ -22,12 +22,14 @@ record CommandDefinition(
         List<String> examples,
         List<FlagDefinition> flags,
         List<String> launcherCommands,
+        List<String> unabbreviatedCommands,
         List<CommandDefinition> subcommands) {
     CommandDefinition(String path, String usage, String... description) {
         this(
                 path,
                 path + " " + usage,
                 List.of(description),
+                new ArrayList<>(),
                 new ArrayList<>(),
                 new ArrayList<>(),
                 new ArrayList<>(),
@@ -64,6 +66,11 @@ record CommandDefinition(
         launcherCommands.addAll(List.of(names));
     }
 
+    /** Keeps a subcommand that etcdctl lacks from making an abbreviation of etcdctl ambiguous. */
+    void requireFullName(CommandDefinition subcommand) {
+        unabbreviatedCommands.add(subcommand.name());
+    }
+
     /** Adds a subcommand and returns it. The help lists subcommands in this order. */
     CommandDefinition addCommand(String name, String arguments, String... help) {
         subcommands.add(new CommandDefinition(path + " " + name, "[flags] " + arguments, help));
@@ -85,7 +92,7 @@ record CommandDefinition(
             if (each.isNamed(word)) {
                 return each;
             }
-            if (each.name().startsWith(word)) {
+            if (each.name().startsWith(word) && !unabbreviatedCommands.contains(each.name())) {
                 matches.add(each);
             }
         }

@@ -44,6 +44,7 @@ public final class CommandSpecs {
         ClusterToolSpecs.addMakeMirror(root);
         addMember(root);
         addMoveLeader(root);
+        ClusterToolSpecs.addRevert(root);
         AuthCommandSpecs.addRole(root);
         addSnapshot(root);
         TopSpec.addTo(root);
@@ -199,7 +200,6 @@ public final class CommandSpecs {
                         "A comparison has the form value(\"key\") = \"text\". Its target is value,"
                             + " mod, create, version or lease, and its operator is =, !=, > or <. A"
                             + " request is a get, put or del command.");
-        txn.addAlias("t"); // As in etcdctl, where it abbreviates no other command.
         txn.addFlag(interactiveFlag("Print a prompt before each list."));
         txn.addExamples(
                 NAME + " txn --interactive",

@@ -47,12 +47,14 @@ public final class PicocliModel {
                 List.of(
                         "server",
                         "demo",
+                        "backup",
                         "verify",
                         "repair",
                         "certificates",
                         "replay",
                         "raft",
                         "help"));
+        addNames(subcommand(commands, "backup"), List.of("list", "verify", "export"));
         for (CommandDefinition group : CommandSpecs.root().subcommands()) {
             addNames(subcommand(commands, group.name()), group.launcherCommands());
         }

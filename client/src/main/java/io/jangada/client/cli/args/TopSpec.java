@@ -15,6 +15,7 @@ final class TopSpec {
                         "Adds up the rates of all endpoints. On a terminal it refreshes every two"
                                 + " seconds until interrupted; otherwise it prints once. With"
                                 + " authentication, it needs the role root. etcd lacks this.");
+        root.requireFullName(top); // In etcdctl, "t" means txn.
         top.addBoolean("--cluster", "Use the endpoints of all cluster members.");
         top.addString("--sort-by", "Rank by requests or bytes (default: requests).", "<order>");
         top.addString("--depth", "Group keys by this many folders, 1 to 3 (default: 2).", "<n>");

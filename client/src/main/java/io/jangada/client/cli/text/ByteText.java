@@ -53,6 +53,12 @@ public final class ByteText {
         StringBuilder quoted = new StringBuilder("\"");
         int offset = 0;
         while (offset < text.length()) {
+            char next = text.charAt(offset);
+            if (next >= ' ' && next <= '~' && next != '"' && next != '\\') {
+                quoted.append(next); // Decoding each byte would dominate a long listing.
+                offset++;
+                continue;
+            }
             int length = sequenceLength(text, offset);
             if (length == 0) {
                 quoted.append(hex(text.substring(offset, offset + 1)));

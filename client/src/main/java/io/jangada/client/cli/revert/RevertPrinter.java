@@ -1,0 +1,64 @@
+package io.jangada.client.cli.revert;
+
+import io.jangada.client.KeyValue;
+import io.jangada.client.cli.text.CommandConsole;
+
+import org.jspecify.annotations.Nullable;
+
+/** Prints a revert in one output format, a line at a time. Lines are buffered until a flush. */
+abstract class RevertPrinter {
+    private static final int BUFFER_CHARS = 32 << 10;
+
+    /** Why a key is left as it is. */
+    enum SkipReason {
+        CHANGED,
+        LEASE_GONE,
+        TOO_LARGE
+    }
+
+    private final CommandConsole console;
+    private final StringBuilder buffer = new StringBuilder();
+
+    RevertPrinter(CommandConsole console) {
+        this.console = console;
+    }
+
+    abstract void start(long baseRevision, long toRevision);
+
+    /**
+     * Prints one key of the difference.
+     *
+     * @param current the key at the base revision; null if it did not exist
+     * @param goneLease the lease that the write leaves out; 0 for none
+     */
+    abstract void change(@Nullable KeyValue current, KeyWrite write, long goneLease);
+
+    abstract void skipped(KeyWrite write, SkipReason reason);
+
+    /** Reports that a lease has ended after the difference was printed, and is left out. */
+    abstract void detached(KeyWrite write);
+
+    /**
+     * Ends the difference.
+     *
+     * @param pinFlags the flags with which another run computes the same difference
+     */
+    abstract void planned(RevertTotals totals, String pinFlags);
+
+    abstract void applied(RevertTotals totals);
+
+    final void line(String text) {
+        buffer.append(text).append('\n');
+        if (buffer.length() >= BUFFER_CHARS) {
+            flush();
+        }
+    }
+
+    final void flush() {
+        if (!buffer.isEmpty()) {
+            String text = buffer.toString();
+            buffer.setLength(0);
+            console.out(text);
+        }
+    }
+}
