@@ -82,7 +82,8 @@ interface GroupLookup {
         public RaftNode<?> member(long group) {
             if (group < 0) {
                 throw new RaftException(
-                        FailureReason.INVALID, "this is a RaftHost, so name a group");
+                        FailureReason.INVALID,
+                        "this is a RaftHost, so name a group (on the command line, with --group)");
             }
             try {
                 return host.group(group);
