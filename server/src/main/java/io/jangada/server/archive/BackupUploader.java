@@ -106,6 +106,7 @@ public final class BackupUploader implements Part, AutoCloseable {
         long now = environment.clock().now();
         this.leaderSeenNanos = now;
         this.nextFullNanos = now;
+        this.nextReviewNanos = now;
         this.progress = captureProgress();
     }
 
@@ -118,6 +119,10 @@ public final class BackupUploader implements Part, AutoCloseable {
             levelAtNanos = now;
         }
         progress = captureProgress();
+        if (!uploading && now - nextReviewNanos >= 0) {
+            nextReviewNanos = now + REVIEW_INTERVAL_NANOS;
+            locateTarget();
+        }
         if (!uploading || now - nextUploadNanos < 0) {
             return false;
         }
@@ -145,6 +150,19 @@ public final class BackupUploader implements Part, AutoCloseable {
     @Override
     public long patience(long usual) {
         return Math.min(usual, POLL_NANOS);
+    }
+
+    private void locateTarget() {
+        try {
+            target.locate();
+        } catch (IOException unavailable) {
+            LOG.log(
+                    Level.WARNING,
+                    "this member could not upload to "
+                            + target
+                            + ": "
+                            + ExceptionMessages.describe(unavailable));
+        }
     }
 
     private void followRole(long now) {
@@ -206,7 +224,15 @@ public final class BackupUploader implements Part, AutoCloseable {
             Timeline timeline = Timeline.create(target, source.clusterId(), created, random);
             tail = new TimelineSelector.Tail(timeline, null, null, 0);
         }
+        Moment expected = writer == null ? null : writer.restorable();
         writer = tail == null ? null : new TimelineWriter(tail, source, spool);
+        Moment found = tail == null ? null : tail.newest();
+        if (isLeader && expected != null && (found == null || found.index() < expected.index())) {
+            LOG.log(
+                    Level.WARNING,
+                    "files that the continuous backup in %s had up to %s are missing or damaged; replacing them"
+                            .formatted(target, expected));
+        }
         nextReviewNanos = now + REVIEW_INTERVAL_NANOS;
         isRetentionDue = true;
     }

@@ -23,7 +23,7 @@ final class ChangeReader implements Closeable {
         this.in = new BufferedInputStream(source, BUFFER_BYTES);
         this.lastIndex = afterIndex;
         try {
-            ByteBuffer header = ByteBuffer.wrap(read(ChangeWriter.FIELD_BYTES));
+            ByteBuffer header = ByteBuffer.wrap(read(ChangeWriter.HEADER_BYTES - Integer.BYTES));
             if (!isChecksumNext() || header.getLong() != ChangeWriter.MAGIC) {
                 throw new DamagedFileException("its header is corrupt");
             }
@@ -53,12 +53,13 @@ final class ChangeReader implements Closeable {
         crc.update(ByteBuffer.allocate(Long.BYTES).putLong(lastIndex).flip());
         ByteBuffer fields = ByteBuffer.wrap(read(ChangeWriter.FIELD_BYTES));
         Moment moment = new Moment(fields.getLong(), fields.getLong(), fields.getLong());
+        long earliestMillis = fields.getLong();
         byte[] command = read(Math.max(0, fields.getInt()));
         if (!isChecksumNext()) {
             throw new DamagedFileException("the record at byte " + start + " is corrupt");
         }
         lastIndex = moment.index();
-        return new Change(moment, Bytes.owned(command));
+        return new Change(moment, earliestMillis, Bytes.owned(command));
     }
 
     private boolean isChecksumNext() throws IOException {

@@ -57,6 +57,8 @@ public final class ChangeSpool implements AutoCloseable {
     private final InstantSource wallClock;
     private volatile Coverage coverage = new Coverage(0, 0, List.of());
 
+    private volatile long caughtUpMillis;
+
     private List<Long> files = List.of();
     private @Nullable OutputStream out;
     private @Nullable ChangeWriter writer;
@@ -136,6 +138,11 @@ public final class ChangeSpool implements AutoCloseable {
         publish();
     }
 
+    /** Says that the member has applied all that was committed before this time. Any thread. */
+    public void onCaughtUpTo(long timeMillis) {
+        caughtUpMillis = timeMillis;
+    }
+
     /** Says that the store was replaced by one of an unknown position. */
     public void interrupt() {
         interrupted = true;
@@ -160,7 +167,8 @@ public final class ChangeSpool implements AutoCloseable {
                 if (current == null || fileBytes >= Math.min(FILE_BYTES_MAX, bytesMax / 8)) {
                     current = startFile();
                 }
-                Change change = new Change(new Moment(index, revision, nowMillis), command);
+                Change change =
+                        new Change(new Moment(index, revision, nowMillis), caughtUpMillis, command);
                 current.write(change);
                 fileBytes += ChangeWriter.encodedBytes(change);
             }

@@ -12,7 +12,7 @@ final class ChangeWriter {
 
     static final int FORMAT = 1;
     static final int HEADER_BYTES = 32;
-    static final int FIELD_BYTES = 28;
+    static final int FIELD_BYTES = 36;
 
     private static final int COPY_BYTES = 8 << 10;
 
@@ -30,7 +30,7 @@ final class ChangeWriter {
                 .putInt(FORMAT)
                 .putLong(clusterId)
                 .putLong(afterIndex);
-        writeScratch(0, FIELD_BYTES);
+        writeScratch(0, HEADER_BYTES - Integer.BYTES);
         writeChecksum();
     }
 
@@ -45,6 +45,7 @@ final class ChangeWriter {
                 .putLong(moment.index())
                 .putLong(moment.revision())
                 .putLong(moment.timeMillis())
+                .putLong(change.earliestMillis())
                 .putInt(change.command().size());
         // The checksum covers the previous index, so that a missing record is noticed.
         crc.update(scratch, 0, Long.BYTES);

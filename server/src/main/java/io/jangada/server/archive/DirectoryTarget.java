@@ -30,20 +30,38 @@ final class DirectoryTarget implements BackupTarget {
     /** What a target on the member's own disk leaves free for the log and the store. */
     static final long MEMBER_RESERVE_BYTES = 1L << 30;
 
+    private static final String MOUNT_NOTE = "member/backup-mount";
     private static final String PARTIAL = ".partial";
     private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final Path root;
     private final @Nullable Path dataDir;
+    private final @Nullable MountGuard mount;
 
     DirectoryTarget(Path root, @Nullable Path dataDir) {
+        this(root, dataDir, MountGuard::findMountPoint);
+    }
+
+    DirectoryTarget(Path root, @Nullable Path dataDir, MountGuard.MountPoints mounts) {
         if (dataDir != null && absolute(root).startsWith(absolute(dataDir))) {
             throw new IllegalArgumentException(
                     root + " is inside the data directory, and would be lost with it");
         }
         this.root = root;
         this.dataDir = dataDir;
+        this.mount =
+                dataDir == null
+                        ? null
+                        : new MountGuard(
+                                absolute(root), absolute(dataDir).resolve(MOUNT_NOTE), mounts);
+    }
+
+    @Override
+    public void locate() throws IOException {
+        if (mount != null) {
+            mount.requireMounted();
+        }
     }
 
     private static Path absolute(Path path) {
@@ -52,6 +70,7 @@ final class DirectoryTarget implements BackupTarget {
 
     @Override
     public void write(String name, long bytes, Contents contents) throws IOException {
+        locate();
         Path partials = createFolder(absolute(root).resolve(PARTIAL));
         requireRoom(bytes);
         Path partial = Files.createTempFile(partials, "", ""); // Only its owner can read it.
@@ -109,6 +128,7 @@ final class DirectoryTarget implements BackupTarget {
 
     @Override
     public void list(String folder, Consumer<String> visitor) throws IOException {
+        locate();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(folder))) {
             files.forEach(file -> visitor.accept(file.getFileName().toString()));
         } catch (NoSuchFileException _) {

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -24,6 +26,9 @@ import java.util.function.Consumer;
 public final class Replay {
     /** A commit bounds what the store buffers on the heap. */
     private static final int COMMIT_BYTES = 256 << 10;
+
+    /** How long before the requested time a change may have been committed, and be left out. */
+    private static final Duration TIME_TOLERANCE = Duration.ofSeconds(3);
 
     /**
      * The rebuilt store, which the caller closes before the database.
@@ -63,7 +68,7 @@ public final class Replay {
         List<FullBackup> fulls = timeline.fullBackups();
         ChangeFiles changes = timeline.changesFrom(0);
         loadFull(fulls, scratchFile);
-        if (!applyChain(changes.chainFrom(reached)) && !point.isReachedBy(reached)) {
+        if (!applyChain(changes.chainFrom(reached))) {
             requireEnd(fulls, changes);
         }
         commit();
@@ -113,10 +118,18 @@ public final class Replay {
                 while (reader.lastIndex() < file.last().index()) {
                     Change change = reader.next();
                     if (change.moment().index() > reached.index()) {
-                        if (!point.includes(change.moment())) {
+                        if (point.includes(change.moment())) {
+                            apply(change);
+                        } else if (isKnownToBeLater(change)) {
                             return true;
+                        } else if (!change.isMark()) {
+                            throw stopsShort(
+                                    ("revision %d was recorded at %s by a member that was catching"
+                                                    + " up, and may be older than that time")
+                                            .formatted(
+                                                    change.moment().revision(),
+                                                    change.moment().time()));
                         }
-                        apply(change);
                     }
                 }
             } catch (DamagedFileException damage) {
@@ -130,6 +143,13 @@ public final class Replay {
             }
         }
         return false;
+    }
+
+    private boolean isKnownToBeLater(Change excluded) {
+        return !(point instanceof RestorePoint.AtTime(Instant time))
+                || !Instant.ofEpochMilli(excluded.earliestMillis())
+                        .plus(TIME_TOLERANCE)
+                        .isBefore(time);
     }
 
     private void apply(Change change) throws IOException {
@@ -165,12 +185,17 @@ public final class Replay {
 
     private void requireEnd(List<FullBackup> fulls, ChangeFiles changes) throws IOException {
         String later = nextFileAfterGap(fulls, changes);
+        boolean isReached = point.isReachedBy(reached);
         if (later != null) {
-            throw stopsShort(
+            String gap =
                     "the changes between entry %d and %s are missing"
-                            .formatted(reached.index(), timeline.locate(later)));
-        }
-        if (!(point instanceof RestorePoint.Latest)) {
+                            .formatted(reached.index(), timeline.locate(later));
+            if (!isReached) {
+                throw stopsShort(gap);
+            }
+            warnings.accept(
+                    gap + "; they may include changes of users, roles or leases at this revision");
+        } else if (!isReached && !(point instanceof RestorePoint.Latest)) {
             throw stopsShort("the backup has nothing newer");
         }
     }

@@ -22,7 +22,7 @@ record TimelineSelector(BackupTarget target, BackupSource source, ChangeSpool sp
     /**
      * The end of a timeline.
      *
-     * @param full its newest full backup, if any
+     * @param full its newest full backup; null if it needs a new one
      * @param newest the last moment that the changes after {@code full} reach
      * @param files the number of files of changes after {@code full}
      */
@@ -68,10 +68,14 @@ record TimelineSelector(BackupTarget target, BackupSource source, ChangeSpool sp
         if (newest.index() > spool.coverage().lastIndex() && isLeader) {
             source.awaitCommitted();
         }
-        boolean agrees =
-                newest.index() <= spool.coverage().lastIndex()
-                        && (chain.isEmpty() || agreesWithSpool(timeline, chain.getLast()));
-        return agrees ? new Tail(timeline, full, newest, chain.size()) : null;
+        try {
+            boolean agrees =
+                    newest.index() <= spool.coverage().lastIndex()
+                            && (chain.isEmpty() || agreesWithSpool(timeline, chain.getLast()));
+            return agrees ? new Tail(timeline, full, newest, chain.size()) : null;
+        } catch (DamagedFileException _) {
+            return new Tail(timeline, null, null, 0); // Nothing after that file could be restored.
+        }
     }
 
     /** Compares the part of the file that the spool still has. */
@@ -95,8 +99,6 @@ record TimelineSelector(BackupTarget target, BackupSource source, ChangeSpool sp
                     add(stored, change);
                 }
             }
-        } catch (DamagedFileException _) {
-            return false; // Nothing after it could be restored, so the cluster starts anew.
         }
         return MessageDigest.isEqual(own.digest(), stored.digest());
     }

@@ -19,12 +19,12 @@ final class TimelineWriter {
         BROKEN
     }
 
-    /** The spool lacks the changes that the timeline needs next. */
+    /** The timeline cannot be continued without a new full backup. */
     static final class GapException extends IOException {
         private static final long serialVersionUID = 1;
 
-        GapException(IOException cause) {
-            super(cause.getMessage(), cause);
+        GapException(String cause) {
+            super(cause);
         }
     }
 
@@ -87,6 +87,7 @@ final class TimelineWriter {
             return 0;
         }
         long after = uploaded.index();
+        requireFullBackup();
         Extent extent = measure(after, indexMax);
         Moment last = extent.last;
         if (last == null) {
@@ -111,6 +112,17 @@ final class TimelineWriter {
         return bytes;
     }
 
+    /** Changes that are written to an emptied target would look like a working backup. */
+    private void requireFullBackup() throws IOException {
+        FullBackup needed = full;
+        if (chain == Chain.COMPLETE && needed != null && !timeline.fullBackups().contains(needed)) {
+            chain = Chain.BROKEN;
+            full = null;
+            restorable = null;
+            throw new GapException(timeline.locate(needed.path()) + " is gone");
+        }
+    }
+
     /** A file's name and size precede its contents, so the spool is read twice. */
     private Extent measure(long after, long indexMax) throws GapException {
         Extent extent = new Extent();
@@ -131,7 +143,7 @@ final class TimelineWriter {
             return extent;
         } catch (IOException lost) {
             chain = Chain.BROKEN;
-            throw new GapException(lost);
+            throw new GapException(String.valueOf(lost.getMessage()));
         }
     }
 

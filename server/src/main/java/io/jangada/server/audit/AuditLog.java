@@ -3,6 +3,7 @@ package io.jangada.server.audit;
 import com.google.common.primitives.Bytes;
 import com.google.common.util.concurrent.Uninterruptibles;
 
+import io.grpc.Status;
 import io.jangada.server.config.AuditConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.memory.MemoryAccount;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -44,7 +47,7 @@ public final class AuditLog implements AutoCloseable {
     private final boolean includesReads;
     private final Reservation memory;
     private final Thread writer;
-    private final AtomicLong openCalls = new AtomicLong();
+    private final Set<CallAudit> openCalls = ConcurrentHashMap.newKeySet();
 
     /** Guarded by itself. */
     private final AuditQueue queue;
@@ -93,12 +96,12 @@ public final class AuditLog implements AutoCloseable {
      * {@link #close} waits for the call's {@link #onCallEnded}, which may follow its connection's
      * end.
      */
-    void onCallStarted() {
-        openCalls.incrementAndGet();
+    void onCallStarted(CallAudit call) {
+        openCalls.add(call);
     }
 
-    void onCallEnded() {
-        openCalls.decrementAndGet();
+    void onCallEnded(CallAudit call) {
+        openCalls.remove(call);
     }
 
     /** Builds and queues a line, or counts it as lost. Never waits for the disk. */
@@ -124,7 +127,7 @@ public final class AuditLog implements AutoCloseable {
     private void run() {
         try (output) {
             // The calls are counted first, so that no line can arrive after the last check.
-            while (!(closing && openCalls.get() <= 0 && isDrained())) {
+            while (!(closing && openCalls.isEmpty() && isDrained())) {
                 if (!tryWrite()) {
                     if (closing) {
                         return;
@@ -237,13 +240,19 @@ public final class AuditLog implements AutoCloseable {
         }
     }
 
+    /** Like {@link #close}, for a process that ends without answering the calls that are open. */
+    public void abort() {
+        openCalls.forEach(call -> call.finish(Status.UNAVAILABLE));
+        close();
+    }
+
     /** Writes the queued lines, and waits at most five seconds for that. */
     @Override
     public void close() {
         closing = true;
         LockSupport.unpark(writer);
         Uninterruptibles.joinUninterruptibly(writer, CLOSE_TIMEOUT);
-        openCalls.set(0); // A call that has not ended by now must not keep the file locked.
+        openCalls.clear(); // A call that has not ended by now must not keep the file locked.
         int unwritten = queuedLines();
         if (unwritten > 0) {
             LOG.log(

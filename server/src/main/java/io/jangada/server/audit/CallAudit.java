@@ -51,7 +51,7 @@ final class CallAudit implements CallObserver {
         this.kind = MethodKind.of(method.getFullMethodName());
         this.awaitedAtStop = kind.mayHaveEffect();
         if (awaitedAtStop) {
-            log.onCallStarted();
+            log.onCallStarted(this);
         }
     }
 
@@ -120,7 +120,7 @@ final class CallAudit implements CallObserver {
             }
         } finally {
             if (awaitedAtStop) {
-                log.onCallEnded();
+                log.onCallEnded(this);
             }
         }
     }

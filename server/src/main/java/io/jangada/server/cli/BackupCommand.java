@@ -124,7 +124,7 @@ public final class BackupCommand implements Callable<Integer> {
     /** {@code jangada backup export FILE}. */
     @Command(
             name = "export",
-            description = "Writes one moment as an ordinary backup file.",
+            description = "Writes one moment as a backup file in the format jangada.",
             sortOptions = false,
             mixinStandardHelpOptions = true)
     static final class ExportCommand implements Callable<Integer> {

@@ -22,7 +22,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** The continuous backup that a tool's {@code --from} names. */
 @SuppressWarnings("SystemOut")
@@ -72,11 +71,11 @@ final class BackupLocation implements AutoCloseable {
             choices.append(
                     TimelineReport.list(timeline).spans().stream()
                             .map(span -> "(" + span.first() + " to " + span.last() + ")")
-                            .collect(Collectors.joining(" ")));
+                            .reduce((earlier, later) -> earlier + " " + later)
+                            .orElse("(nothing to restore)"));
         }
         throw new StartupException(
-                "%s holds the timelines of %d clusters; choose one:%s"
-                        .formatted(target, found.size(), choices));
+                "%s holds %d timelines; choose one:%s".formatted(target, found.size(), choices));
     }
 
     /** Rebuilds the store of {@code point} in {@code scratch}, and deletes it after the action. */
@@ -103,7 +102,7 @@ final class BackupLocation implements AutoCloseable {
         System.err.println("jangada: warning: " + warning);
     }
 
-    /** Writes the store of {@code point} as an ordinary backup, and says which moment that is. */
+    /** Writes the store of {@code point} as a backup file, and says which moment that is. */
     void export(RestorePoint point, ScratchDirectory scratch, Path file) throws StartupException {
         replay(
                 point,

@@ -18,9 +18,11 @@ import java.util.List;
  * same way, even when no peer can be reached. The file names the cluster and the member, because
  * --force-new-cluster turns the directory into another cluster, of which the member is a part.
  *
- * @param next learns of a removal once the marker is written
+ * @param beforeExit runs once the marker is written
+ * @param next learns of a removal after that
  */
-public record RemovalMarker(Path directory, ClusterRecord bootstrap, Stop next) implements Stop {
+public record RemovalMarker(Path directory, ClusterRecord bootstrap, Runnable beforeExit, Stop next)
+        implements Stop {
     static final String FILE = "removed";
 
     private static final System.Logger LOG = System.getLogger(RemovalMarker.class.getName());
@@ -68,6 +70,10 @@ public record RemovalMarker(Path directory, ClusterRecord bootstrap, Stop next) 
             // The peers report the removal again at the next start.
             LOG.log(Level.WARNING, "cannot write " + file + ": " + failed.getMessage());
         }
-        next.removed(reason);
+        try {
+            beforeExit.run();
+        } finally {
+            next.removed(reason);
+        }
     }
 }

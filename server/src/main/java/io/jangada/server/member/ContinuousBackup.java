@@ -75,6 +75,9 @@ final class ContinuousBackup implements AutoCloseable {
                                 newJobExecutor()));
         Scheduler.Slot limitSlot = scheduler.newBlockingSlot("limiting a full backup");
         limitSlot.start(source.snapshotLimit(limitSlot::wake));
+        scheduler
+                .newSlot("the backup's catch-up probe")
+                .start(new CatchUpProbe(source.node(), spool, InstantSource.system()));
         scheduler.newBlockingSlot("the continuous backup").start(uploader);
     }
 

@@ -99,7 +99,8 @@ public final class MemberServer implements AutoCloseable {
                         host.environment().clock());
         spool = state.spool;
         HeartbeatMonitor timed = new HeartbeatMonitor(transport, nodeConfig.core().heartbeat());
-        Stop removalMarker = new RemovalMarker(config.dataDir(), host.record(), stop);
+        Stop removalMarker =
+                new RemovalMarker(config.dataDir(), host.record(), state.removed::fire, stop);
         StartSummary.log(config, budget, host.storage(), state.quota.ownBytes());
         VersionSupport versions =
                 VersionSupport.of(ReportedVersions.JANGADA, config.maxClusterVersion());

@@ -111,6 +111,9 @@ final class MemberServices implements AutoCloseable {
         this.state = state;
         this.replica = replica;
         audit = config.audit() == null ? null : AuditLog.open(config.audit(), state.memory);
+        if (audit != null) {
+            state.removed.connect(audit::abort);
+        }
         GrpcTransport transport = host.transport();
         housekeeping = new Housekeeping(config, state, replica, stop, this::followReadiness);
         leaseRenewals =

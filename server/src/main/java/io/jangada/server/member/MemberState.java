@@ -57,6 +57,7 @@ final class MemberState {
     final ConsistencyChecker checker;
     final Signal checkerWork = new Signal();
     final Signal applied = new Signal();
+    final Signal removed = new Signal();
     final Clock clock;
     private final long clusterId;
     final long incarnation;
@@ -73,7 +74,7 @@ final class MemberState {
             listener = next;
         }
 
-        private void fire() {
+        void fire() {
             listener.run();
         }
     }

@@ -3,6 +3,7 @@ package io.jangada.server.member;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.node.Clock;
 import io.jangada.node.ImageOutcome;
+import io.jangada.node.Node;
 import io.jangada.node.Part;
 import io.jangada.node.ReadOutcome;
 import io.jangada.raft.Bytes;
@@ -52,6 +53,10 @@ final class ReplicaBackupSource implements BackupSource {
         this.replica = replica;
         this.policy = policy;
         this.memory = state.memory.newClient();
+    }
+
+    Node<?> node() {
+        return replica.node();
     }
 
     Clock clock() {

@@ -228,6 +228,59 @@ final class ContinuousBackupTest {
         putSlowly(cluster, 2);
         target.files.clear();
         cluster.run(310);
+        assertRestores(cluster, new Latest());
+
+        target.files.clear();
+        putSlowly(cluster, 2);
+        assertRestores(cluster, new Latest());
+    }
+
+    @Test
+    void refusesATimeAmongChangesThatWereRecordedLate() throws IOException {
+        ModelCluster cluster = start();
+        Member late = cluster.members.getLast();
+        late.kill();
+        target.fails = _ -> true;
+        cluster.put("key", "before");
+        Instant between = cluster.now().plusSeconds(4);
+        cluster.run(10);
+        cluster.put("key", "after");
+        late.restart(0);
+        cluster.elect(late);
+        Instant afterCatchUp = cluster.now().plusSeconds(4);
+        target.fails = _ -> false;
+        cluster.run(10);
+        putSlowly(cluster, 1);
+
+        assertThatIOException()
+                .isThrownBy(() -> cluster.restore(onlyTimeline(), new AtTime(between)))
+                .withMessageContainingAll("catching up", "--to-revision 1 ");
+        assertRestores(cluster, new AtTime(afterCatchUp));
+        assertComplete(cluster);
+    }
+
+    @Test
+    void restoresATimeAtWhichAllMembersWereDown() throws IOException {
+        ModelCluster cluster = start();
+        putSlowly(cluster, 1);
+        cluster.members.forEach(Member::kill);
+        Instant down = cluster.now().plusSeconds(30);
+        cluster.run(60);
+        cluster.members.forEach(member -> member.restart(0));
+        cluster.elect(cluster.members.getFirst());
+        cluster.run(3);
+        putSlowly(cluster, 1);
+
+        assertRestores(cluster, new AtTime(down));
+    }
+
+    @Test
+    void damagedNewestFileGetsAFullBackupInTheSameTimeline() throws IOException {
+        ModelCluster cluster = start();
+        putSlowly(cluster, 2);
+        target.files.put(target.names(".log").getLast(), new byte[9]);
+        cluster.elect(cluster.members.getLast());
+        putSlowly(cluster, 2);
 
         assertRestores(cluster, new Latest());
     }
@@ -343,6 +396,8 @@ final class ContinuousBackupTest {
         assertThatIOException()
                 .isThrownBy(() -> cluster.restore(onlyTimeline(), new Latest()))
                 .withMessageContainingAll(names.get(2) + " are missing", "--to-revision 2 ");
+        assertRestores(cluster, new AtRevision(2));
+        assertThat(cluster.warnings).singleElement().asString().contains("are missing");
         cluster.run(310);
         assertRestores(cluster, new Latest());
     }

@@ -58,6 +58,30 @@ final class DirectoryTargetTest {
     }
 
     @Test
+    void writesNothingWhileItsFileSystemIsNotMounted() throws IOException {
+        Path data = Files.createDirectories(folder.resolve("data/member")).resolve("..");
+        Path mountPoint = Files.createDirectory(folder.resolve("mnt"));
+        Path root = mountPoint.resolve("backup");
+        new DirectoryTarget(root, data, _ -> mountPoint).locate();
+
+        BackupTarget unmounted = new DirectoryTarget(root, data, _ -> folder);
+        assertThatIOException()
+                .isThrownBy(() -> unmounted.write("a/b", 0, _ -> {}))
+                .withMessageContaining(mountPoint + " is no longer mounted");
+        assertThatIOException().isThrownBy(() -> unmounted.list("", _ -> {}));
+        assertThat(mountPoint).isEmptyDirectory();
+
+        Files.delete(data.resolve("member/backup-mount"));
+        unmounted.locate();
+    }
+
+    @Test
+    void findsTheMountPointOfAPathThatDoesNotExistYet() throws IOException {
+        assertThat(MountGuard.findMountPoint(Path.of("/dev/absent/backup")))
+                .isEqualTo(Path.of("/dev"));
+    }
+
+    @Test
     void refusesAPlaceInTheDataDirectory() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() ->

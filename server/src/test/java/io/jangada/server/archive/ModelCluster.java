@@ -161,6 +161,9 @@ final class ModelCluster implements AutoCloseable {
     void tick() {
         elapsedMillis += 1000;
         for (Member member : members) {
+            if (member.isUp && leader != null) {
+                member.catchUp();
+            }
             while (member.isUp && member.uploader.turn()) {}
         }
     }
@@ -241,6 +244,7 @@ final class ModelCluster implements AutoCloseable {
                 }
             }
             spool.commit(applied, revision());
+            spool.onCaughtUpTo(now().toEpochMilli());
         }
 
         void kill() {

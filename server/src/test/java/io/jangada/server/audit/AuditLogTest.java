@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
+import io.grpc.Status;
+import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.metrics.PrometheusWriter;
+import io.jangada.server.support.FakeCallContext;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
@@ -143,11 +146,12 @@ final class AuditLogTest {
     @Test
     void stopWaitsForTheLineOfAnOpenCallAndReleasesTheMemory() {
         assertThat(account.usedBytes(MemoryKind.STREAMS)).isGreaterThanOrEqualTo(512 << 10);
-        log.onCallStarted();
+        CallAudit call =
+                new CallAudit(log, () -> false, new FakeCallContext(), KVGrpc.getPutMethod());
         Thread closer = Thread.ofPlatform().start(log::close);
         Await.until(() -> closer.getState() == Thread.State.TIMED_WAITING || !closer.isAlive());
         add(AuditQueue.Lane.CHANGES, 100);
-        log.onCallEnded();
+        call.finish(Status.CANCELLED);
         Await.until(() -> !closer.isAlive());
         assertThat(disk.of("changes")).hasSize(100);
         assertThat(account.usedBytes(MemoryKind.STREAMS)).isZero();

@@ -102,7 +102,7 @@ final class ContinuousBackupScenario {
         awaitBackup();
         ExitResult ambiguous = restore(0, cluster.directory().resolve("late"), revision);
         assertThat(ambiguous.status()).isEqualTo(1);
-        assertThat(ambiguous.out()).contains("the timelines of 2 clusters; choose one");
+        assertThat(ambiguous.out()).contains("holds 2 timelines; choose one");
         assertThat(cluster.directory().resolve("late")).doesNotExist();
     }
 

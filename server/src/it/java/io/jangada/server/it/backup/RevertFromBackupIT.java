@@ -47,7 +47,7 @@ final class RevertFromBackupIT {
             Path own = save(member, "jangada");
             Path etcd = save(member, "etcd");
             Instant time = Instant.now();
-            Await.until(() -> Instant.now().isAfter(time.plusMillis(10)));
+            Await.until(() -> Instant.now().isAfter(time.plusSeconds(3)));
             client.delete(Operation.Delete.of(Range.prefix("p")));
             long bad = client.put("p/c", "bad").header().revision();
             client.compact(bad, true);

@@ -1,0 +1,49 @@
+package io.jangada.server.member;
+
+import io.jangada.node.Node;
+import io.jangada.node.Part;
+import io.jangada.node.ReadOutcome;
+import io.jangada.server.archive.ChangeSpool;
+
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Makes a linearizable read each second. Whatever the member applies after one was committed after
+ * it began, which tells the spool whether its times are those of the commits or of a catch-up.
+ */
+final class CatchUpProbe implements Part {
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Node<?> node;
+    private final ChangeSpool spool;
+    private final InstantSource wallClock;
+    private CompletableFuture<?> read = CompletableFuture.completedFuture(true);
+
+    CatchUpProbe(Node<?> node, ChangeSpool spool, InstantSource wallClock) {
+        this.node = node;
+        this.spool = spool;
+        this.wallClock = wallClock;
+    }
+
+    @Override
+    public boolean turn() {
+        if (read.isDone()) {
+            long startMillis = wallClock.millis();
+            read =
+                    node.read()
+                            .thenAccept(outcome -> {
+                                if (outcome instanceof ReadOutcome.Ready) {
+                                    spool.onCaughtUpTo(startMillis);
+                                }
+                            });
+        }
+        return false;
+    }
+
+    @Override
+    public long patience(long usual) {
+        return Math.min(usual, INTERVAL_NANOS);
+    }
+}
