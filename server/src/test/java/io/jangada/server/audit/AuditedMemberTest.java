@@ -146,6 +146,8 @@ final class AuditedMemberTest {
                             new WebSocket.Listener() {})
                     .join()
                     .sendText(request, true)
+                    // A member that refuses the socket may have closed it by now.
+                    .exceptionally(_ -> null)
                     .join();
             whileOpen.run();
         } finally {
