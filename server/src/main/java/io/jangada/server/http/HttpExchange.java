@@ -125,8 +125,8 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     }
 
     /**
-     * Notes that a service's call answers the request, so that the {@link RefusalListener} does not
-     * hear of it.
+     * Notes that a service's call answers the request, so that the {@link RefusalListener} is not
+     * called for it.
      */
     public final void markCall() {
         hasCall = true;
