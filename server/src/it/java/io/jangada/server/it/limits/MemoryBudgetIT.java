@@ -48,6 +48,7 @@ final class MemoryBudgetIT {
     private final List<TestProcess> processes = new ArrayList<>();
     private final Client client =
             Client.builder().endpoints(List.of(endpoint(0))).timeout(Duration.ofMinutes(1)).build();
+    private int starts;
 
     @AfterEach
     void stopAll() {
@@ -168,9 +169,12 @@ final class MemoryBudgetIT {
     @Tag("slow")
     void newMemberGetsTheLargeHeapIfItsStoreGrowsBeforeTheVersionRises() throws IOException {
         limitMemory(1024);
-        TestProcess member = start(0, 3, SMALLEST);
         start(1, 3, "-Xmx512m");
-        ready(member);
+        // A stopped member holds the version, and cannot tell the new one so.
+        TestProcess holder = ready(start(2, 3, "-Xmx256m", HOLD));
+        holder.close();
+        processes.remove(holder);
+        TestProcess member = ready(start(0, 3, SMALLEST));
         assertThat(heapMib(member)).isEqualTo(64);
         for (int i = 0; i < 80; i++) {
             Await.sparingly("a write succeeds", this::tryWrite);
@@ -278,7 +282,7 @@ final class MemoryBudgetIT {
                                 "--initial-advertise-peer-urls=" + peer(i),
                                 "--initial-cluster=" + String.join(",", cluster)));
         command.addAll(server);
-        processes.add(TestProcess.start(folder.resolve(processes.size() + ".log"), command));
+        processes.add(TestProcess.start(folder.resolve(starts++ + ".log"), command));
         return processes.getLast();
     }
 
