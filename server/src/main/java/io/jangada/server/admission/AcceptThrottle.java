@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Throttles the accepting of connections to the rate at which the event loops set them up. A burst
  * of thousands of connections then waits in the kernel's accept queue instead of delaying the calls
- * of connected clients. There is one instance per listening address, owned by the accepting thread.
+ * of connected clients. It also waits there while the server's {@link SocketLimit} is reached.
+ * There is one instance per listening address, owned by the accepting thread.
  */
 public final class AcceptThrottle extends ChannelInboundHandlerAdapter {
     /** The most connections that are being set up at the same time. */
@@ -29,7 +30,17 @@ public final class AcceptThrottle extends ChannelInboundHandlerAdapter {
      */
     static final long SETUP_TIMEOUT_MILLIS = 50;
 
+    private final SocketLimit sockets;
     private int pendingSetups;
+
+    public AcceptThrottle(SocketLimit sockets) {
+        this.sockets = sockets;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext acceptor) {
+        sockets.onRoom(() -> updateAccepting(acceptor));
+    }
 
     @Override
     public void channelRead(ChannelHandlerContext acceptor, Object message) {
@@ -47,14 +58,25 @@ public final class AcceptThrottle extends ChannelInboundHandlerAdapter {
         Future<?> _ =
                 acceptor.executor()
                         .schedule(markSetUp, SETUP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-        if (++pendingSetups >= CONCURRENT_SETUPS_MAX) {
-            acceptor.channel().config().setAutoRead(false);
-        }
+        pendingSetups++;
+        sockets.add();
+        updateAccepting(acceptor);
+        Future<?> _ =
+                connection
+                        .closeFuture()
+                        .addListener(_ -> acceptor.executor().execute(sockets::remove));
         Future<?> _ =
                 setUp.addListener(_ -> {
-                    if (pendingSetups-- == CONCURRENT_SETUPS_MAX) {
-                        acceptor.channel().config().setAutoRead(true);
-                    }
+                    pendingSetups--;
+                    updateAccepting(acceptor);
                 });
+    }
+
+    private void updateAccepting(ChannelHandlerContext acceptor) {
+        Channel listener = acceptor.channel();
+        if (listener.isOpen()) {
+            listener.config()
+                    .setAutoRead(pendingSetups < CONCURRENT_SETUPS_MAX && !sockets.isReached());
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.server.http;
 
 import io.jangada.server.admission.AcceptThrottle;
+import io.jangada.server.admission.SocketLimit;
 import io.jangada.server.tls.SslHandlerFactory;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -32,6 +33,9 @@ public final class HttpServer implements AutoCloseable {
 
     /** The number of threads for work that is too long for an event loop, such as range scans. */
     private static final int BLOCKING_THREADS = 4;
+
+    /** The sockets beyond the connection limit that may wait for their refusal or eviction. */
+    private static final long CLOSING_SOCKETS_MAX = 8;
 
     private static final long BLOCKING_THREAD_IDLE_SECONDS = 60;
     private static final long LIMIT_WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -68,6 +72,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private final Settings settings;
+    private final SocketLimit socketLimit;
     private final ConnectionTable table;
     private final HttpHandler handler;
     final RefusalListener refusals;
@@ -90,6 +95,7 @@ public final class HttpServer implements AutoCloseable {
         this.refusals = refusals;
         this.table = table;
         this.settings = settings;
+        this.socketLimit = new SocketLimit(settings.connectionsMax() + CLOSING_SOCKETS_MAX);
         this.handler = handler;
     }
 
@@ -118,7 +124,7 @@ public final class HttpServer implements AutoCloseable {
                 new ServerBootstrap()
                         .group(EventLoops.ACCEPTOR, EventLoops.connections())
                         .channelFactory(sockets)
-                        .handler(new AcceptThrottle())
+                        .handler(new AcceptThrottle(socketLimit))
                         .childHandler(
                                 new ChannelInitializer<>() {
                                     @Override

@@ -13,11 +13,14 @@ import java.util.concurrent.TimeUnit;
 
 /** Each connection has its own event loop, whose clock advances only when the test says so. */
 class AcceptThrottleTest {
+    private static final int SOCKETS_MAX = 3 * AcceptThrottle.CONCURRENT_SETUPS_MAX + 1;
+
+    private final SocketLimit sockets = new SocketLimit(SOCKETS_MAX);
     private final EmbeddedChannel acceptor = frozenChannel();
 
     @BeforeEach
     void install() {
-        acceptor.pipeline().addFirst(new AcceptThrottle());
+        acceptor.pipeline().addFirst(new AcceptThrottle(sockets));
     }
 
     @Test
@@ -43,12 +46,46 @@ class AcceptThrottleTest {
     }
 
     @Test
+    void stuckEventLoopsHoldNoMoreSocketsThanTheLimit() {
+        List<EmbeddedChannel> stuck = floodRepeatedly();
+        assertThat(stuck).hasSize(SOCKETS_MAX);
+
+        stuck.getFirst().finish();
+        acceptor.runPendingTasks();
+
+        assertThat(floodRepeatedly()).hasSize(1);
+    }
+
+    @Test
+    void listenersShareTheSocketLimit() {
+        EmbeddedChannel other = frozenChannel();
+        other.pipeline().addFirst(new AcceptThrottle(sockets));
+        EmbeddedChannel connection = frozenChannel();
+        other.writeInbound(connection);
+        assertThat(floodRepeatedly()).hasSize(SOCKETS_MAX - 1);
+
+        connection.finish();
+        other.runPendingTasks();
+
+        assertThat(flood()).hasSize(1);
+    }
+
+    @Test
     void closedConnectionTakesNoSlot() {
         EmbeddedChannel closed = frozenChannel();
         closed.finish();
         acceptor.writeInbound(closed);
 
         assertThat(flood()).hasSize(AcceptThrottle.CONCURRENT_SETUPS_MAX);
+    }
+
+    private List<EmbeddedChannel> floodRepeatedly() {
+        List<EmbeddedChannel> accepted = new ArrayList<>();
+        for (int round = 0; round < 10; round++) {
+            accepted.addAll(flood());
+            advanceTime(acceptor, AcceptThrottle.SETUP_TIMEOUT_MILLIS);
+        }
+        return accepted;
     }
 
     /** Offers more connections than the throttle allows, and returns the accepted ones. */
