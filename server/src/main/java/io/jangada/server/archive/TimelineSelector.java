@@ -34,6 +34,15 @@ record TimelineSelector(BackupTarget target, BackupSource source, ChangeSpool sp
      * @param isLeader if false, that may also mean that this member is behind
      */
     @Nullable Tail find(boolean isLeader) throws IOException {
+        Tail tail = findListed(isLeader);
+        if (!isLeader || (tail != null && tail.full() != null)) {
+            return tail;
+        }
+        ListingProbe.run(target, source.incarnation());
+        return findListed(isLeader);
+    }
+
+    private @Nullable Tail findListed(boolean isLeader) throws IOException {
         Tail withGap = null;
         for (Timeline timeline : Timeline.findInside(target).reversed()) {
             Tail tail =

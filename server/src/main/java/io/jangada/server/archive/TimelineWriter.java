@@ -115,7 +115,11 @@ final class TimelineWriter {
     /** Changes that are written to an emptied target would look like a working backup. */
     private void requireFullBackup() throws IOException {
         FullBackup needed = full;
-        if (chain == Chain.COMPLETE && needed != null && !timeline.fullBackups().contains(needed)) {
+        if (chain != Chain.COMPLETE || needed == null || timeline.fullBackups().contains(needed)) {
+            return;
+        }
+        ListingProbe.run(timeline.target(), source.incarnation());
+        if (!timeline.fullBackups().contains(needed)) {
             chain = Chain.BROKEN;
             full = null;
             restorable = null;

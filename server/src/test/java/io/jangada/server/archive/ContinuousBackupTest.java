@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
@@ -172,6 +173,27 @@ final class ContinuousBackupTest {
         assertComplete(cluster);
         assertThat(target.names(".db")).hasSize(1);
         assertThat(cluster.members.getLast().uploader.status().error()).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "0, false", "1, true", "1, false"})
+    void targetThatListsNothingForAWhileGetsNoGap(int leader, boolean writesFail)
+            throws IOException {
+        ModelCluster cluster = start();
+        putSlowly(cluster, 2);
+        target.listsNothing = true;
+        target.fails = _ -> writesFail;
+        cluster.elect(cluster.members.get(leader));
+        putSlowly(cluster, 6);
+        BackupStatus during = cluster.members.get(leader).uploader.status();
+        target.listsNothing = false;
+        target.fails = _ -> false;
+        cluster.run(60);
+
+        assertComplete(cluster);
+        assertThat(during.error()).isNotNull();
+        assertThat(during.gaps()).isZero();
+        assertThat(target.names(".db")).hasSize(1);
     }
 
     @Test

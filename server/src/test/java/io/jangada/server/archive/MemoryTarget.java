@@ -19,6 +19,9 @@ final class MemoryTarget implements BackupTarget {
     /** Decides by a call's name whether it fails. A write asks again after it has succeeded. */
     Predicate<String> fails = _ -> false;
 
+    /** Whether every folder looks empty, as on an S3 server that is shutting down. */
+    boolean listsNothing;
+
     private void check(String name) throws IOException {
         if (fails.test(name)) {
             throw new IOException("the target is down");
@@ -57,6 +60,9 @@ final class MemoryTarget implements BackupTarget {
 
     @Override
     public void list(String folder, Consumer<String> visitor) throws IOException {
+        if (listsNothing) {
+            return;
+        }
         check(folder);
         files.descendingKeySet().stream()
                 .filter(name -> name.startsWith(folder))
