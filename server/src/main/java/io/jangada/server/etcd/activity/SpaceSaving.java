@@ -54,7 +54,7 @@ final class SpaceSaving<T> {
     void add(T item, long weight, long extra) {
         Counter<T> counter = byItem.get(item);
         if (counter == null) {
-            if (weight == 0) {
+            if (weight == 0 && (extra == 0 || counters.size() == capacity)) {
                 return;
             }
             counter = newCounter(item);

@@ -2,6 +2,7 @@ package io.jangada.server.etcd.activity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -11,6 +12,20 @@ import java.util.Random;
 
 final class SpaceSavingTest {
     private static final int CAPACITY = 32;
+
+    @Test
+    void itemWithoutWeightTakesAFreeCounterAndEvictsNone() {
+        SpaceSaving<String> sketch = new SpaceSaving<>(2);
+        sketch.add("writer", 0, 10);
+        sketch.add("writer", 1, 5);
+        sketch.add("watcher", 0, 7);
+        sketch.add("late", 0, 9);
+
+        assertThat(sketch.rank(3).heaviest())
+                .containsExactly(
+                        new SpaceSaving.Estimate<>("writer", 1, 15, 0),
+                        new SpaceSaving.Estimate<>("watcher", 0, 7, 0));
+    }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 1000})
