@@ -63,7 +63,7 @@ test('shows the memory account by kind', async ({ page }) => {
   const [leader] = await roles();
   await open(page, leader);
 
-  await expect(region(page, 'Memory')).toContainText(/of this member's [\d.]+ [MG]iB in use.*connections\s*[1-9][\d.]* KiB of [\d.]+ [MG]iB/s);
+  await expect(region(page, 'Memory')).toContainText(/of this member's account of [\d.]+ [MG]iB in use.*connections\s*[1-9][\d.]* KiB of [\d.]+ [MG]iB/s);
   await expect(region(page, 'Memory').getByRole('progressbar')).toHaveCount(10);
 });
 

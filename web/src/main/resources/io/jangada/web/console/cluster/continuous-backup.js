@@ -52,7 +52,8 @@ export function backupSummary(state) {
   }
   const { lagMillis, newestRevision, newestTimeMillis, lastFullTimeMillis, target } = backup;
   const lag = Number(lagMillis) < 1000 ? 'Under 1 s behind' : `${duration(Number(lagMillis))} behind`;
-  const facts = newestRevision === undefined ? ['Nothing can be restored yet'] : [
+  // A new leader learns from the target what earlier ones have stored.
+  const facts = newestRevision === undefined ? ['The newest restorable moment is not known yet'] : [
     lagMillis === '0' ? 'Up to date' : lag,
     `restores up to revision ${formatInteger(newestRevision)} of ${formatTime(Number(newestTimeMillis))}`,
   ];

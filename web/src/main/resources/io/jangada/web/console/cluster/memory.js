@@ -8,7 +8,7 @@ import { formatBytes, formatInteger } from '../ui/format.js';
 /** @param {ClusterState} state */
 export function memoryTotal({ memory }) {
   const used = memory.kinds.reduce((sum, { usedBytes }) => sum + Number(usedBytes), 0);
-  return `${formatBytes(used)} of this member's ${formatBytes(Number(memory.accountBytes))} in use`;
+  return `${formatBytes(used)} of this member's account of ${formatBytes(Number(memory.accountBytes))} in use`;
 }
 
 /** @param {ClusterState} state */
