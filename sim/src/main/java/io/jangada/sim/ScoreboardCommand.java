@@ -41,7 +41,8 @@ import java.util.function.Supplier;
             "  10  full disks                        23  leadership transfers",
             "  11  slow and stuck disks              24  client retries in sessions",
             "  12  power cuts of all members         25  interrupted snapshot transfers",
-            "  13  crashes in critical operations    26  rolling upgrades"
+            "  13  crashes in critical operations    26  rolling upgrades",
+            "                                        31  state machines on disk"
         },
         footer = {
             "",

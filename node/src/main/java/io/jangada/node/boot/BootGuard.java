@@ -56,6 +56,7 @@ public final class BootGuard {
     private volatile BootState state;
 
     private volatile @Nullable UncheckedIOException diskFailure;
+    private volatile Runnable onDiskFailure = () -> {};
 
     // Written by the Raft thread.
     private volatile SortedMap<ServerId, Readmission> latest = Collections.emptySortedMap();
@@ -206,6 +207,7 @@ public final class BootGuard {
                     new UncheckedIOException(
                             BootFile.FILE + " cannot be written: " + failure.getMessage(), failure);
             diskFailure = fatal;
+            onDiskFailure.run();
             throw fatal;
         }
         state = next;
@@ -214,6 +216,11 @@ public final class BootGuard {
     /** The failure of a write, after which the member stops; null if there was none. */
     public @Nullable UncheckedIOException diskFailure() {
         return diskFailure;
+    }
+
+    /** Sets what the writing thread runs after a {@link #diskFailure}. Internal to Jangada. */
+    public void onDiskFailure(Runnable listener) {
+        onDiskFailure = listener;
     }
 
     // The peers' directories.

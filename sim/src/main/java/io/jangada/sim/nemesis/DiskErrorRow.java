@@ -25,13 +25,20 @@ public final class DiskErrorRow extends ScoreboardRow {
             List.of(SimDisk.Kind.WRITE, SimDisk.Kind.FORCE, SimDisk.Kind.FORCE_DIRECTORY);
 
     private final long seconds;
+    private final long numberMax;
 
     /**
      * @param seconds the simulated length of the run in which each operation fails once
      */
     public DiskErrorRow(long seconds) {
+        this(seconds, Long.MAX_VALUE);
+    }
+
+    /** Fails only the first {@code numberMax} operations of each kind. */
+    DiskErrorRow(long seconds, long numberMax) {
         super(9, "the n-th write, fsync or directory fsync fails");
         this.seconds = seconds;
+        this.numberMax = numberMax;
     }
 
     @Override
@@ -39,7 +46,7 @@ public final class DiskErrorRow extends ScoreboardRow {
         List<Part> parts = new ArrayList<>();
         for (SimDisk.Kind kind : KINDS) {
             parts.add(tally -> {
-                for (long number = 1; run(kind, number, tally); number++) {}
+                for (long number = 1; number <= numberMax && run(kind, number, tally); number++) {}
             });
         }
         return parts;

@@ -20,6 +20,12 @@ final class FaultScenarioRowsTest {
     }
 
     @Test
+    void stopsAtEachFailedOperationOfAFirstStart() {
+        RowTally tally = tally(new DiskErrorRow(1, 10));
+        assertThat(tally.of("failing FORCE")).isEqualTo(10);
+    }
+
+    @Test
     void recoversFromFullDisk() {
         RowTally tally = tally(new FullDiskRow(1));
         assertThat(tally.of("runs with a full disk")).isEqualTo(9);

@@ -24,9 +24,12 @@ final class BootGuardLink {
     private final Raft raft;
     private @Nullable Members committed;
 
-    BootGuardLink(@Nullable BootGuard guard, Raft raft) {
+    BootGuardLink(@Nullable BootGuard guard, Raft raft, Runnable wakeDriver) {
         this.guard = guard;
         this.raft = raft;
+        if (guard != null) {
+            guard.onDiskFailure(wakeDriver);
+        }
         onReconfigured(raft.members());
         update(raft.status());
     }

@@ -133,7 +133,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                                 guard != null,
                                 QuiescenceCoordinator.isEnabled(member)));
         Raft raft = protocol.core();
-        this.boots = new BootGuardLink(guard, raft);
+        this.boots = new BootGuardLink(guard, raft, member.inbox()::wakeDriver);
         this.admission = boots.admission();
         this.published = new StatusPublisher(member, raft, latencies);
         this.proposals = new ProposalCoordinator<>(member, this);

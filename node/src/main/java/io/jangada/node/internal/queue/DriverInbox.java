@@ -359,6 +359,11 @@ public final class DriverInbox implements Transport.Receiver, PeerCodecs.CodecSo
         report(new IncarnationRefused(by));
     }
 
+    /** Gives the driver a turn, for state that it polls. */
+    public void wakeDriver() {
+        wake.run();
+    }
+
     /** Adds an internal event, which is never dropped. */
     public void report(Event event) {
         synchronized (this) {

@@ -176,12 +176,14 @@ final class ReadmissionGateTest {
     }
 
     @Test
-    void failedWriteOfTheBootsStopsTheMember() {
+    void failedWriteOfTheBootsStopsAnIdleMemberAtOnce() {
         VirtualMember follower = restartGuarded(world, world.follower());
+        follower.driver.sleepsWhenIdle = true;
+        world.run(SECOND);
         follower.disk.bootsFailing = true;
 
         assertThatThrownBy(guard(follower)::markRefused).isInstanceOf(UncheckedIOException.class);
-        world.run(SECOND);
+        world.run(0);
 
         assertThat(follower.fatal).containsExactly("boots cannot be written: input/output error");
     }

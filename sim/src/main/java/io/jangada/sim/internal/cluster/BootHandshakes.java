@@ -337,14 +337,16 @@ public final class BootHandshakes implements Extension {
         return write(host, completes) != null;
     }
 
-    /** Calls a guard that may write. Returns null if the host went down meanwhile. */
+    /** Calls a guard that may write. Returns null if the write failed or the host went down. */
     private <T> @Nullable T write(SimHost<?> host, Supplier<T> call) {
         boolean interrupted = happens(WRITES_INTERRUPTED);
         host.diskFaults.beginRecovery(interrupted ? choice.below(WRITE_OPERATIONS) : -1);
         host.crashPoints.beginAgentRun();
         try {
             return call.get();
-        } catch (DiskFaultModel.SimulatedCrash | UncheckedIOException ignored) {
+        } catch (UncheckedIOException ignored) {
+            return null; // The member has to stop itself.
+        } catch (DiskFaultModel.SimulatedCrash ignored) {
             world.count("write of the boots cut off");
             host.diskFaults.clearFaulted();
             host.crashAndRestart(choice.happens(0.5), world.heartbeat());
