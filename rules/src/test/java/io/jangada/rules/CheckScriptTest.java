@@ -125,6 +125,25 @@ final class CheckScriptTest {
     }
 
     @Test
+    void hidesTheLintersClassesFromTheCompiledCode() throws Exception {
+        Path jar = Path.of(Test.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        sandbox.write("target/Probe.java", "class Probe { org.junit.jupiter.api.Test field; }");
+        sandbox.command(
+                "mvn",
+                """
+                case $* in
+                  *-Plinter*) mkdir target/linter && cp '%s' target/linter ;;
+                  *package*) '%s/bin/java' com.sun.tools.javac.Main target/Probe.java ;;
+                esac
+                """
+                        .formatted(jar, System.getProperty("java.home")));
+
+        assertFails(
+                sandbox.run("check", "--only", "lint"),
+                "package org.junit.jupiter.api does not exist");
+    }
+
+    @Test
     void printsMavensErrorsAndNotItsRoutineLines() throws Exception {
         sandbox.command(
                 "mvn",
