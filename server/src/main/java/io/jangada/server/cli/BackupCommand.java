@@ -114,9 +114,11 @@ public final class BackupCommand implements Callable<Integer> {
             try (ScratchDirectory scratch =
                     ScratchDirectory.in(SnapshotCommand.temporaryDirectory(Path.of(".")))) {
                 Path file = scratch.resolve("full.db");
-                return printReports(from, timeline -> TimelineReport.verify(timeline, file))
-                        ? 0
-                        : 1;
+                if (!printReports(from, timeline -> TimelineReport.verify(timeline, file))) {
+                    return 1;
+                }
+                System.out.println("Every file is intact, and there is no gap.");
+                return 0;
             }
         }
     }

@@ -339,7 +339,7 @@ public final class ServerFlags {
             HTTP.flag("enable-console", SWITCH, true)
                     .help(
                             "Serve the web console at /console. Without --enable-grpc-gateway it"
-                                    + " shows only the cluster view.");
+                                    + " shows only the cluster view. Not in etcd.");
     public static final Flag<Boolean> CONSOLE_CERT_LOGIN =
             HTTP.flag("console-cert-login", SWITCH, false)
                     .help(
@@ -372,8 +372,8 @@ public final class ServerFlags {
             AUTH.flag("status-requires-login", SWITCH, false)
                     .help(
                             "Once authentication is enabled, require a login for the status, the"
-                                    + " member list, the alarms and the console. etcd 3.6 always"
-                                    + " does.");
+                                    + " member list, the alarms and the console, as etcd 3.6 always"
+                                    + " does. Not in etcd.");
     public static final Flag<Long> USER_REQUESTS_PER_SECOND =
             AUTH.flag("user-requests-per-second", inRange("COUNT", 0, (1L << 32) - 1), 0)
                     .help(

@@ -411,6 +411,9 @@ final class RevertTest {
                 assertThat(revision()).isEqualTo(base);
             }
 
+            Files.delete(output);
+            assertFails("--from b", "nothing was changed: see the error above");
+
             Files.write(output, whole);
             assertThat(revert("--from b").out()).contains(base + " --to-revision 5 --yes");
             CommandResult result = revert("--yes --from b");

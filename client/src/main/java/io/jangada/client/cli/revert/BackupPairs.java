@@ -92,12 +92,18 @@ final class BackupPairs implements PairSource, AutoCloseable {
     private CommandException explain(IOException failed) throws InterruptedException {
         String cause =
                 failed instanceof EOFException
-                        ? "its reader stopped early, with status " + child.waitFor()
+                        ? describeExit(child.waitFor())
                         : ByteText.of(String.valueOf(failed.getMessage()))
                                 + "; check that no JVM option logs to standard output";
         return new CommandException(
                 "cannot read the backup %s, and nothing was changed: %s"
                         .formatted(ByteText.quote(from), cause));
+    }
+
+    private static String describeExit(int status) {
+        return status == 1
+                ? "see the error above"
+                : "its reader stopped early, with status " + status;
     }
 
     @Override

@@ -83,7 +83,11 @@ final class ContinuousBackupScenario {
                 target.runTool(
                         cluster.directory(), "backup", "verify", "--from", target.location());
         assertThat(verified.status()).as(verified.out()).isZero();
-        assertThat(verified.out()).contains("from revision 1 at", "to revision " + last + " at");
+        assertThat(verified.out())
+                .contains(
+                        "from revision 1 at",
+                        "to revision " + last + " at",
+                        "Every file is intact");
 
         Random random = new Random(seed);
         exportAndCompare(2 + random.nextLong(last - 2));
