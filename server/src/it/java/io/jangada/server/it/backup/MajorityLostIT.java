@@ -148,8 +148,8 @@ final class MajorityLostIT {
                 assertThat(client.put("one", "more").header().revision()).isPositive();
             }
         } catch (AssertionError | RuntimeException failed) {
-            joiners.forEach(one -> failed.addSuppressed(new IllegalStateException(one.log())));
-            throw failed;
+            throw new AssertionError(
+                    String.join("\n", joiners.stream().map(JoiningMember::log).toList()), failed);
         } finally {
             joiners.forEach(JoiningMember::close);
         }

@@ -52,6 +52,9 @@ public final class JoinCrashScenario implements AutoCloseable {
     /** A member can lead before it has loaded the snapshot into its store. */
     private static final Duration LAST_STEPS = Duration.ofSeconds(5);
 
+    /** The audit reads pages of thousands of keys from a JVM that has just started. */
+    private static final Duration AUDIT_TIMEOUT = Duration.ofMinutes(1);
+
     /** The exit status after SIGKILL. */
     private static final int KILLED = 137;
 
@@ -177,8 +180,7 @@ public final class JoinCrashScenario implements AutoCloseable {
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             } catch (AssertionError | RuntimeException failed) {
-                failed.addSuppressed(new IllegalStateException(step + "\n" + joiner.log()));
-                throw failed;
+                throw new AssertionError(step + "\n" + joiner.log(), failed);
             }
         }
     }
@@ -230,7 +232,7 @@ public final class JoinCrashScenario implements AutoCloseable {
     }
 
     private void verify(JoiningMember joiner, long id) {
-        Client joinerClient = joiner.client();
+        Client joinerClient = joiner.client().withTimeout(AUDIT_TIMEOUT);
         joiner.awaitServing();
         WriteAudit.check(before, List.of(joinerClient));
         WriteAudit.check(load, List.of(joinerClient));

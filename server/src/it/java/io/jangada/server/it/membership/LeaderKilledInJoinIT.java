@@ -74,8 +74,7 @@ final class LeaderKilledInJoinIT {
                 join(stage, leader, joiner);
                 verifyClusterContinues(leader, joiner, load);
             } catch (AssertionError | RuntimeException failed) {
-                failed.addSuppressed(new IllegalStateException(joiner.log()));
-                throw failed;
+                throw new AssertionError(joiner.log(), failed);
             }
         }
     }

@@ -63,8 +63,7 @@ public final class LeaderReplacementScenario {
                 try {
                     return replace(cluster, leader, load, joiner);
                 } catch (AssertionError | RuntimeException failed) {
-                    failed.addSuppressed(new IllegalStateException(joiner.log()));
-                    throw failed;
+                    throw new AssertionError(joiner.log(), failed);
                 }
             }
         }

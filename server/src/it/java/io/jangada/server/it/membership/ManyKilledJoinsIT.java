@@ -26,7 +26,8 @@ final class ManyKilledJoinsIT {
     @Test
     void joinSucceedsAfterRestart() {
         try (JoinCrashScenario joins = new JoinCrashScenario(CLUSTER)) {
-            List<SyscallStep> steps = joins.recordSteps();
+            List<SyscallStep> steps =
+                    joins.recordSteps().stream().skip(Integer.getInteger("it.skip", 0)).toList();
             assertThat(joins.runAll(steps, SyscallStep.InjectedFault.KILLED))
                     .isGreaterThanOrEqualTo(steps.size() * 9 / 10);
         }

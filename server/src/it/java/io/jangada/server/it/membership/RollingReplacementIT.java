@@ -58,8 +58,8 @@ final class RollingReplacementIT {
         try {
             replaceAll(joiners);
         } catch (AssertionError | RuntimeException failed) {
-            joiners.forEach(one -> failed.addSuppressed(new IllegalStateException(one.log())));
-            throw failed;
+            throw new AssertionError(
+                    String.join("\n", joiners.stream().map(JoiningMember::log).toList()), failed);
         } finally {
             joiners.forEach(JoiningMember::close);
         }
