@@ -234,6 +234,16 @@ final class Inode {
         sizeDirty = false;
     }
 
+    /** Copies the clean sectors to the medium. Dirty ones still need an fsync. */
+    void persistCleanSectors() {
+        int end = FileContents.sectorCount(cached.length());
+        for (int sector = dirty.nextClearBit(0);
+                sector < end;
+                sector = dirty.nextClearBit(sector + 1)) {
+            persist(sector, sector + 1, false);
+        }
+    }
+
     /** Drops the clean sectors from the page cache, so that they are read from the medium again. */
     void dropCleanPages() {
         FileContents fresh = durable.copy();

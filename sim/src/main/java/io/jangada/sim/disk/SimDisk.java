@@ -427,6 +427,11 @@ public final class SimDisk implements Disk {
         lock.release();
     }
 
+    /** Undoes the lost and misdirected writes whose data the page cache still holds. */
+    public void undoLostWrites() {
+        directory.inodes().forEach(Inode::persistCleanSectors);
+    }
+
     /**
      * Simulates a power cut. Each pending sector, file size and directory change persists or is
      * lost at random. A sector can also turn into zeros or, if {@code garbage} is set, into

@@ -39,6 +39,7 @@ public final class DiskFaultModel implements SimDisk.Faults {
     private double slowdown = 1;
     private long slowUntil;
     private long fullUntil;
+    private long tailLostUntil;
     private int operationsLeft = -1;
     private boolean faulted;
 
@@ -116,6 +117,9 @@ public final class DiskFaultModel implements SimDisk.Faults {
         Trouble.DiskFault due = takeDueFault(kind, file);
         if (due != null) {
             recordFault();
+            if (isSilent(due) && kind == SimDisk.Kind.WRITE) {
+                tailLostUntil = world.now() + world.logTailNanos();
+            }
             world.count("took effect DiskFault");
             world.count("disk " + due.fault() + " at " + kind);
             return due.fault();
@@ -157,6 +161,11 @@ public final class DiskFaultModel implements SimDisk.Faults {
             }
         }
         return null;
+    }
+
+    /** Whether a write that this disk has silently lost may still be the tail of the log. */
+    boolean mayHaveLostTail() {
+        return world.now() < tailLostUntil;
     }
 
     /** No log can detect that its own tail was lost, so such a fault waits for the power cut. */

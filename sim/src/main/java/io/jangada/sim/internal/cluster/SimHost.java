@@ -579,6 +579,9 @@ public final class SimHost<R> {
         member = null;
         generation++;
         pausedUntil = 0;
+        if (diskFaults.mayHaveLostTail()) {
+            disk.undoLostWrites(); // The fault could avoid only the crashes that the scene plans.
+        }
         disk.killed();
         crashMachineStorage(false);
         world.crashed(this);

@@ -378,12 +378,17 @@ public final class SimWorld<R> {
         preferred = member;
     }
 
-    /** Whether the scene cuts the power of {@code member} within five election timeouts. */
+    /** How long a write counts as the tail of its log, whose loss no recovery can detect. */
+    long logTailNanos() {
+        return 5 * setup.core().electionTimeoutMin();
+    }
+
+    /** Whether the scene cuts the power of {@code member} within {@link #logTailNanos}. */
     boolean isPowerCutNear(int member) {
         long timeout = setup.core().electionTimeoutMin();
         // A power cut waits a moment for writes that are not durable.
         long from = eventQueue.now() - timeout;
-        long to = eventQueue.now() + 5 * timeout;
+        long to = eventQueue.now() + logTailNanos();
         return faults.stream()
                 .anyMatch(fault ->
                         fault instanceof Trouble.PowerCut cut
