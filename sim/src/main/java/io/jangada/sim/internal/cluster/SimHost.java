@@ -580,7 +580,7 @@ public final class SimHost<R> {
         generation++;
         pausedUntil = 0;
         if (diskFaults.mayHaveLostTail()) {
-            disk.undoLostWrites(); // The fault could avoid only the crashes that the scene plans.
+            disk.undoLostWrites(); // No recovery can detect the loss of its log's tail.
         }
         disk.killed();
         crashMachineStorage(false);
