@@ -47,6 +47,9 @@ public interface Extension {
     /** Called when {@code to} has accepted the boot of {@code from}. */
     default void onConnected(SimHost<?> from, SimHost<?> to) {}
 
+    /** Called for every frame that a member sends, even one that an extension then drops. */
+    default void onSendAttempt(SimHost<?> from, Frame frame) {}
+
     /** Returns false to drop a frame that is sent. Later extensions then do not see it. */
     default boolean onSend(SimHost<?> from, SimHost<?> to, Frame frame) {
         return true;

@@ -501,6 +501,7 @@ public final class SimWorld<R> {
     void send(SimHost<R> from, ServerId to, Frame frame) {
         oracle.sent(from.id, frame);
         from.crashPoints.onSend(to, frame);
+        extensions.forEach(each -> each.onSendAttempt(from, frame));
         SimHost<R> target = host(to);
         for (Extension each : extensions) {
             if (!each.onSend(from, target, frame)) {

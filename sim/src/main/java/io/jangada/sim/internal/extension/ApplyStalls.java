@@ -170,8 +170,7 @@ public final class ApplyStalls<R> implements Extension {
     }
 
     @Override
-    public boolean onSend(SimHost<?> from, SimHost<?> to, Frame frame) {
+    public void onSendAttempt(SimHost<?> from, Frame frame) {
         campaigned |= frame.message() instanceof Message.PreVote;
-        return true;
     }
 }

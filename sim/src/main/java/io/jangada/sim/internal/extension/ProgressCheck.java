@@ -152,7 +152,7 @@ public final class ProgressCheck implements Extension {
     }
 
     @Override
-    public boolean onSend(SimHost<?> from, SimHost<?> to, Frame frame) {
+    public void onSendAttempt(SimHost<?> from, Frame frame) {
         Observed seen = observed.get(from.number);
         if (frame.message() instanceof Message.PreVote
                 && !seen.exempt
@@ -164,6 +164,5 @@ public final class ProgressCheck implements Extension {
                             + " could not apply, and campaigned before the others had their"
                             + " turn");
         }
-        return true;
     }
 }
