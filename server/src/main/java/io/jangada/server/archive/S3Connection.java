@@ -13,6 +13,7 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.endpoints.Endpoint;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFileSupplier;
 import software.amazon.awssdk.regions.Region;
@@ -25,6 +26,7 @@ import software.amazon.awssdk.utils.SdkAutoCloseable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.System.Logger.Level;
+import java.net.URI;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -80,6 +82,7 @@ final class S3Connection implements AutoCloseable {
     private final ReentrantLock building = new ReentrantLock();
     private volatile @Nullable Client client;
     private volatile @Nullable AwsCredentials lastCredentials;
+    private volatile @Nullable String lastServer;
 
     /**
      * @param timeout the deadline of a request with its retries, and the longest silence of a
@@ -108,8 +111,7 @@ final class S3Connection implements AutoCloseable {
         } catch (ExecutionException failed) {
             throw failure(action, Objects.requireNonNullElse(failed.getCause(), failed));
         } catch (TimeoutException _) {
-            throw new IOException(
-                    "cannot %s: timed out after %d s".formatted(action, deadline.toSeconds()));
+            throw noResponse(action, "timed out after " + deadline.toSeconds() + " s");
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("cannot " + action + ": interrupted");
@@ -155,13 +157,20 @@ final class S3Connection implements AutoCloseable {
     }
 
     /** A server other than Amazon's rarely has a host name for each bucket. */
-    private static S3EndpointProvider pathStyleAtCustomEndpoints() {
+    private S3EndpointProvider pathStyleAtCustomEndpoints() {
         S3EndpointProvider standard = S3EndpointProvider.defaultProvider();
         return request ->
                 standard.resolveEndpoint(
-                        request.endpoint() == null
-                                ? request
-                                : request.toBuilder().forcePathStyle(true).build());
+                                request.endpoint() == null
+                                        ? request
+                                        : request.toBuilder().forcePathStyle(true).build())
+                        .thenApply(this::rememberServer);
+    }
+
+    private Endpoint rememberServer(Endpoint endpoint) {
+        URI url = endpoint.endpointUrl().toUri();
+        lastServer = url.getScheme() + "://" + url.getRawAuthority();
+        return endpoint;
     }
 
     private Region region() {
@@ -201,7 +210,13 @@ final class S3Connection implements AutoCloseable {
             }
             return new ErrorResponse(message(action, cause), response.statusCode(), code);
         }
-        return new IOException(message(action, ExceptionMessages.describe(thrown)));
+        return noResponse(action, ExceptionMessages.describe(thrown));
+    }
+
+    private IOException noResponse(String action, String cause) {
+        String server = lastServer;
+        return new IOException(
+                message(action, server == null ? cause : cause + " (server " + server + ")"));
     }
 
     private String message(String action, String cause) {

@@ -118,7 +118,19 @@ final class S3FaultsTest {
         assertThatIOException()
                 .isThrownBy(
                         () -> target.write("file", 5 << 20, out -> out.write(new byte[5 << 20])))
-                .withMessage("cannot write s3://bucket/p/file: timed out after 1 s");
+                .withMessage(
+                        "cannot write s3://bucket/p/file: timed out after 1 s (server"
+                                + " http://127.0.0.1:%d)",
+                        server.getAddress().getPort());
+    }
+
+    @Test
+    void refusedConnectionNamesTheServer() {
+        int port = server.getAddress().getPort();
+        server.stop(0);
+        assertThatIOException()
+                .isThrownBy(this::list)
+                .withMessageEndingWith("(server http://127.0.0.1:%d)", port);
     }
 
     @Test

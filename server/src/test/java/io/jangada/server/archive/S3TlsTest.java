@@ -123,7 +123,7 @@ final class S3TlsTest {
         delete();
         assertThatIOException()
                 .isThrownBy(() -> connection.call("write", Duration.ofSeconds(2), this::upload))
-                .withMessage("cannot write: timed out after 2 s");
+                .withMessageStartingWith("cannot write: timed out after 2 s (server https://");
         Await.until("the upload's thread ends", () -> runningUploads.get() == 0);
     }
 }
