@@ -206,6 +206,7 @@ test('shows the new leader after a kill, and stays useful without a quorum', asy
   const { raftTerm } = await successor.call('maintenance/status');
   await expect(memberRow(page, successor.name)).toContainText('Leader');
   await expect(memberRow(page, leader.name)).toContainText('Unreachable');
+  await expect(button(page, `Make leader: ${leader.name}`)).toHaveCount(0);
   await expect(region(page, 'Timeline')).toContainText(`${successor.name} leads in term ${raftTerm}`);
 
   await other.kill();

@@ -26,6 +26,7 @@ function row(state, member) {
   const name = memberName(member);
   const role = roleOf(state, member);
   const health = healthOf(state, member);
+  const canTakeOver = member.voter && role !== 'Leader' && !isRefusedHere(member) && health.text !== 'Unreachable';
   const numbers = NUMBER_COLUMNS.map(({ label, value }) => {
     const number = value(member, state);
     return html`<td class="numeric" data-label=${label}>${number === undefined ? '–' : formatInteger(number)}</td>`;
@@ -42,7 +43,7 @@ function row(state, member) {
     <td class="actions">
       ${isRefusedHere(member) ? actionButton(state, 'Re-admit', () => readmitMember(member), name) : nothing}
       ${member.learner ? actionButton(state, 'Promote', () => promoteMember(member), name) : nothing}
-      ${member.voter && role !== 'Leader' && !isRefusedHere(member) ? actionButton(state, 'Make leader', () => moveLeader(state, member), name) : nothing}
+      ${canTakeOver ? actionButton(state, 'Make leader', () => moveLeader(state, member), name) : nothing}
       ${actionButton(state, 'Remove', () => removeMember(state, member), name)}
     </td>
   </tr>`;

@@ -2,6 +2,7 @@ import uPlot from '../../vendor/uplot/dist/uPlot.esm.js';
 import { formatTime } from '../ui/format.js';
 
 const HEIGHT_PIXELS = 116;
+const TIME_LABEL_PIXELS = 52;
 const SPAN_SECONDS_MIN = 30;
 
 /** A small chart of one or two series over time. The second is dashed. */
@@ -27,7 +28,7 @@ export class Plot {
     this.#chart = new uPlot({
       width: 0,
       height: HEIGHT_PIXELS,
-      padding: [8, 4, 0, 0],
+      padding: [8, TIME_LABEL_PIXELS / 2, 0, 0],
       legend: { show: false },
       cursor: { show: false },
       scales: {
