@@ -41,6 +41,9 @@ final class HandOverPolicy {
     /** Whether the latest of those attempts has timed out. */
     private boolean declined;
 
+    /** Failing exports show only while a member leads, so it remembers them during its backoff. */
+    private boolean exportsFailed;
+
     private long priorityBackoffNanos = BACKOFF_MIN_NANOS;
     private boolean wasLeader;
 
@@ -58,9 +61,12 @@ final class HandOverPolicy {
         List<ServerId> ahead = stuckLeader.update(state, own.applyStuck(), voters);
         boolean unfit = state.facts.diskFull() || damaged || own.exportsFail();
         transfers.update();
+        exportsFailed =
+                own.exportsFail()
+                        || (exportsFailed && state.timers.isRunning(RuleTimer.UNFIT_BACKOFF));
         transferIfUnfit(
                 unfit || own.diskBehind() ? voters : ahead,
-                !unfit && !state.facts.diskSlow() && !state.facts.applyBehind());
+                !unfit && !exportsFailed && !state.facts.diskSlow() && !state.facts.applyBehind());
         transferToHigherPriority();
     }
 
@@ -68,7 +74,8 @@ final class HandOverPolicy {
      * Transfers leadership away from a bad disk or a stuck state machine. The leader cannot know
      * whose disk is better. A target whose disk is also full declines, and the next one is tried.
      * When all were tried, or when leadership has come back, the leader backs off, twice as long
-     * each time, until it is healthy.
+     * each time, until it is healthy. A member learns only by leading whether its exports fail, so
+     * for those the next target is also tried when leadership has come back.
      *
      * @param successors the voters that may take over; empty if this member should stay
      */
@@ -83,7 +90,7 @@ final class HandOverPolicy {
                 unfitBackoffNanos == 0 || !state.timers.isRunning(RuleTimer.UNFIT_BACKOFF);
         if (newRound) {
             triedTargets.clear();
-        } else if (!declined) {
+        } else if (!declined && !exportsFailed) {
             return;
         }
         List<ServerId> untried =
@@ -166,6 +173,7 @@ final class HandOverPolicy {
         unfitBackoffNanos = codec.number(unfitBackoffNanos);
         triedTargets.addAll(codec.servers(triedTargets));
         declined = codec.flag(declined);
+        exportsFailed = codec.flag(exportsFailed);
         priorityBackoffNanos = codec.number(priorityBackoffNanos);
         wasLeader = codec.flag(wasLeader);
     }

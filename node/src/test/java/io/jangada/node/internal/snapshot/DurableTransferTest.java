@@ -279,6 +279,32 @@ class DurableTransferTest extends DurableClusterTestBase {
     }
 
     @Test
+    void handOversBackOffIfNoMemberCanReadItsImage() {
+        world.all().forEach(one -> one.storage.unreadable = true);
+        leaveBehind();
+        long term = world.leader().member.status().currentTerm();
+        world.run(60_000 * MS);
+
+        // Each of two members hands over at once, 10 s later, and after 20 s more.
+        assertThat(world.leader().member.status().currentTerm() - term).isBetween(2L, 6L);
+    }
+
+    @Test
+    void leadershipReachesTheOnlyMemberThatCanReadItsImage() {
+        world = VirtualCluster.durable(1, 5, OFTEN);
+        VirtualMember leader = world.leader();
+        VirtualMember follower = leaveBehind();
+        VirtualMember intact =
+                world.all().stream()
+                        .filter(one -> one != leader && one != follower)
+                        .toList()
+                        .getLast();
+        world.all().forEach(one -> one.storage.unreadable = one != intact);
+
+        awaitSum(follower, 50);
+    }
+
+    @Test
     void handsOverIfTheImageStaysUnreadable() {
         VirtualMember leader = world.leader();
         leader.storage.unreadable = true;
