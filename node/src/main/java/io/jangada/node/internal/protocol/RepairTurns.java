@@ -72,7 +72,19 @@ final class RepairTurns {
     }
 
     void onRequest(ServerId from) {
-        state.send(from, new TurnResponse(tryGrant(from)));
+        state.send(from, new TurnResponse(!dependsOnOwnRepair(from) && tryGrant(from)));
+    }
+
+    /**
+     * A follower that is behind the compacted log needs its leader's snapshot, and a damaged leader
+     * makes none. If that follower kept the turn, each would wait for the other.
+     */
+    private boolean dependsOnOwnRepair(ServerId follower) {
+        long firstIndex = state.raft.status().firstLogIndex();
+        return state.replacement.stage() != StateReplacement.Stage.INTACT
+                && state.raft.peers().stream()
+                        .anyMatch(peer ->
+                                peer.peer().equals(follower) && peer.nextIndex() < firstIndex);
     }
 
     void onResponse(ServerId from, TurnResponse response) {

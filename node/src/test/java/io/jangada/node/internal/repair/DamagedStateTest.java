@@ -108,6 +108,27 @@ final class DamagedStateTest extends DurableClusterTestBase {
     }
 
     @Test
+    void damagedLeaderGoesBeforeAHaltedMemberThatNeedsItsSnapshot() {
+        VirtualMember leader = world.leader();
+        VirtualMember halted = world.follower();
+        loseDownloads();
+        halted.storage.damaged = true;
+        var _ = world.await(leader.add(READS_DAMAGE));
+        world.until(() -> isRepairing(halted));
+        world.partitioned.add(halted.id);
+        world.run(40_000 * MS); // The leader releases the snapshot that it has offered.
+        add(50);
+        world.run(500 * MS);
+        assertThat(leader.member.status().firstLogIndex() - 1)
+                .isGreaterThan(halted.member.status().lastLogIndex());
+
+        leader.storage.damaged = true;
+        world.partitioned.clear();
+        world.lost = _ -> false;
+        world.all().forEach(one -> awaitRepair(one, 80 + READS_DAMAGE));
+    }
+
+    @Test
     void isReplacedUnderALeaderThatKnowsNoTurns() {
         // Only the request for a turn has one byte.
         world.lost =
