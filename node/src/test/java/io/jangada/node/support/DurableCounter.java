@@ -37,6 +37,7 @@ public final class DurableCounter implements DurableStateMachine<Long> {
         public boolean savesResults = true;
         public boolean seekable = true;
         public boolean unreadable;
+        public boolean changesWhenRead;
 
         /** Whether the machine imports snapshots, and flushes each commit for that. */
         public boolean imports;
@@ -196,7 +197,10 @@ public final class DurableCounter implements DurableStateMachine<Long> {
     }
 
     @Override
-    public Image snapshot() {
+    public @Nullable Image snapshot() {
+        if (!counter.supportsSnapshots) {
+            return null;
+        }
         counter.onSnapshotStep.accept("take");
         counter.snapshots++;
         counter.openSnapshots++;
@@ -220,6 +224,7 @@ public final class DurableCounter implements DurableStateMachine<Long> {
     private final class Content implements SeekableImage {
         private final Bytes bytes;
         private final Image stream;
+        private int reads;
 
         Content(Bytes bytes) {
             this.bytes = bytes;
@@ -236,6 +241,9 @@ public final class DurableCounter implements DurableStateMachine<Long> {
             counter.onSnapshotStep.accept("read");
             if (storage.unreadable) {
                 throw new IllegalStateException("table 7 is corrupt");
+            }
+            if (storage.changesWhenRead) {
+                return Bytes.utf8(Integer.toString(++reads % 10).repeat(length));
             }
             return bytes.slice((int) offset, (int) offset + length);
         }

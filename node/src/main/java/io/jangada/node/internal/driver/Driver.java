@@ -325,7 +325,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         membership.changes().expire(now);
         requestQueues.forEach(queue -> queue.expire(now));
         reads.expireUnapplied(now);
-        leadership.review(now, snapshots.strategy().shouldHandOver(now), repairs.isWorthWaiting());
+        leadership.review(now, snapshots.strategy().exportStatus(now), repairs.isWorthWaiting());
         step(new ProtocolInput.LearnersReviewed());
         proposals.expireSessions(now);
         snapshots.tick(now);

@@ -5,6 +5,7 @@ import io.jangada.node.TransferOutcome;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.progress.ApplyMonitor;
+import io.jangada.node.internal.protocol.ExportStatus;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.raft.Standing;
@@ -44,10 +45,9 @@ public final class LeadershipCoordinator {
     /**
      * Called at each tick.
      *
-     * @param exportsFail whether a follower cannot catch up from this member
      * @param worthWaiting see {@link ProtocolInput.LeadershipReviewed}
      */
-    public void review(long now, boolean exportsFail, boolean worthWaiting) {
+    public void review(long now, ExportStatus export, boolean worthWaiting) {
         Status status = runner.protocol().core().status();
         slowDisk.update(now, member.journal().writeInFlightNanos(now), status);
         if (member.shortcuts()) {
@@ -59,7 +59,7 @@ public final class LeadershipCoordinator {
         }
         runner.step(
                 new ProtocolInput.FitnessReviewed(
-                        exportsFail, slowDisk.shouldTransfer(), monitor.isStuck()));
+                        export, slowDisk.shouldTransfer(), monitor.isStuck()));
         runner.step(new ProtocolInput.LeadershipReviewed(slowDisk.shouldStepDown(), worthWaiting));
     }
 

@@ -59,15 +59,15 @@ final class HandOverPolicy {
         state.reports.poll(raft.status().commitIndex());
         List<ServerId> voters = transfers.respondingVoters();
         List<ServerId> ahead = stuckLeader.update(state, own.applyStuck(), voters);
-        boolean unfit = state.facts.diskFull() || damaged || own.exportsFail();
+        boolean exportsFail = own.export() == ExportStatus.FAILING;
+        boolean unfit = state.facts.diskFull() || damaged || exportsFail;
         transfers.update();
         exportsFailed =
-                own.exportsFail()
-                        || (exportsFailed && state.timers.isRunning(RuleTimer.UNFIT_BACKOFF));
+                exportsFail || (exportsFailed && state.timers.isRunning(RuleTimer.UNFIT_BACKOFF));
         transferIfUnfit(
                 unfit || own.diskBehind() ? voters : ahead,
                 !unfit && !exportsFailed && !state.facts.diskSlow() && !state.facts.applyBehind());
-        transferToHigherPriority();
+        transferToHigherPriority(own.export());
     }
 
     /**
@@ -103,7 +103,7 @@ final class HandOverPolicy {
      * be unable to win or to keep leadership, so the backoff doubles after each attempt, until such
      * a voter has kept it.
      */
-    private void transferToHigherPriority() {
+    private void transferToHigherPriority(ExportStatus export) {
         Status status = raft.status();
         ServerId leader = status.leader();
         if (leader == null || !outranks(leader, status.self())) {
@@ -118,6 +118,7 @@ final class HandOverPolicy {
         wasLeader = isLeader;
         if (isLeader
                 && !state.timers.isRunning(RuleTimer.PRIORITY_BACKOFF)
+                && export != ExportStatus.RUNNING
                 && !transfers.isBusy()) {
             transfers.offer(preferredVoters(status), Motive.PRIORITY);
         }

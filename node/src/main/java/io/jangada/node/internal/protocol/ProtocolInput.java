@@ -72,10 +72,9 @@ public sealed interface ProtocolInput {
     /**
      * Polls the followers, and lets a leader look for a successor.
      *
-     * @param exportsFail whether a follower cannot catch up from this member
      * @param diskBehind whether the others commit without this member's slow disk
      */
-    record FitnessReviewed(boolean exportsFail, boolean diskBehind, boolean applyStuck)
+    record FitnessReviewed(ExportStatus export, boolean diskBehind, boolean applyStuck)
             implements ProtocolInput {}
 
     /** Asks for a leadership transfer; to the best voter if {@code to} is null. */

@@ -4,6 +4,7 @@ import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
 import io.jangada.node.internal.apply.Checkpointer;
 import io.jangada.node.internal.apply.DurableMachineAdapter;
+import io.jangada.node.internal.protocol.ExportStatus;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
@@ -202,7 +203,9 @@ final class CheckpointStrategy implements SnapshotStrategy {
     }
 
     @Override
-    public boolean shouldHandOver(long now) {
-        return transfers.keepsFailing(now);
+    public ExportStatus exportStatus(long now) {
+        return machine.isDurable()
+                ? transfers.status(context.applier().damage().description() != null, now)
+                : whileInMemory.exportStatus(now);
     }
 }

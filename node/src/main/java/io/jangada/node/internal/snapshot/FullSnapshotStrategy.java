@@ -1,5 +1,6 @@
 package io.jangada.node.internal.snapshot;
 
+import io.jangada.node.internal.protocol.ExportStatus;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
@@ -28,6 +29,21 @@ record FullSnapshotStrategy(Raft raft, SnapshotSaver saver, LostFollowers lostFo
         } else if (status.lastApplied() > status.snapshotIndex()) {
             saver.requestSnapshotForRepair(now);
         }
+    }
+
+    @Override
+    public ExportStatus exportStatus(long now) {
+        return saver.keepsFailing() && isNewSnapshotNeeded()
+                ? ExportStatus.FAILING
+                : ExportStatus.IDLE;
+    }
+
+    private boolean isNewSnapshotNeeded() {
+        long firstIndex = raft.status().firstLogIndex();
+        boolean followerBehind =
+                raft.peers().stream()
+                        .anyMatch(peer -> peer.heard() && peer.nextIndex() < firstIndex);
+        return !lostFollowers.isEmpty() || (followerBehind && saver.isNewestCorrupt());
     }
 
     @Override

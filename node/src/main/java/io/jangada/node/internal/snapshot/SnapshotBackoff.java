@@ -5,6 +5,9 @@ final class SnapshotBackoff {
     /** The longest pause is 64 times the first. */
     private static final int DOUBLINGS_MAX = 6;
 
+    /** After this many failures in a row, another member should lead and send its snapshot. */
+    private static final int FAILURES_BEFORE_HAND_OVER = 3;
+
     private final long firstPauseNanos;
     private long failures;
     private long pausedAtNanos;
@@ -29,6 +32,10 @@ final class SnapshotBackoff {
     /** The number of failures since the last {@link #reset}. */
     long failures() {
         return failures;
+    }
+
+    boolean keepsFailing() {
+        return failures >= FAILURES_BEFORE_HAND_OVER;
     }
 
     boolean isPausing(long now) {

@@ -75,6 +75,10 @@ public final class SnapshotSaver {
         return condition != Newest.INTACT;
     }
 
+    boolean keepsFailing() {
+        return backoff.keepsFailing();
+    }
+
     /** Whether no snapshot waits here, and the worker has nothing to do. */
     boolean isIdle() {
         return deferred == null && !worker.isBusy();

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.snapshot;
 
+import io.jangada.node.internal.protocol.ExportStatus;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
 import io.jangada.raft.Message;
@@ -41,10 +42,7 @@ public sealed interface SnapshotStrategy permits FullSnapshotStrategy, Checkpoin
         return upTo;
     }
 
-    /** Whether a follower cannot catch up from this member, so that another should lead. */
-    default boolean shouldHandOver(long now) {
-        return false;
-    }
+    ExportStatus exportStatus(long now);
 
     /**
      * Decides at startup whether a checkpoint has to replace the log; see {@link LogRebase}. Throws

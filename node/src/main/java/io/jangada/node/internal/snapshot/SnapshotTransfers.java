@@ -3,6 +3,7 @@ package io.jangada.node.internal.snapshot;
 import io.jangada.node.Image;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.internal.apply.Checkpointer;
+import io.jangada.node.internal.protocol.ExportStatus;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverLog;
 import io.jangada.node.storage.Journal;
@@ -41,9 +42,6 @@ final class SnapshotTransfers {
     private static final long RETAINED_ENTRIES_MAX = 4_000_000;
 
     private static final long RETAINED_BYTES_MAX = 8L << 30;
-
-    /** After this many failed exports in a row, another member should lead and send its own. */
-    private static final int FAILURES_BEFORE_HAND_OVER = 3;
 
     /** A follower that was offered a snapshot and has not caught up since. */
     private static final class Transfer {
@@ -119,10 +117,7 @@ final class SnapshotTransfers {
     }
 
     private @Nullable Snapshot exportIfReady(long now) {
-        if (export == null
-                && !capturing
-                && now - captureNotBeforeNanos >= 0
-                && !backoff.isPausing(now)) {
+        if (export == null && !capturing && !isPausing(now)) {
             capturing = true;
             checkpointer.requestExport();
         }
@@ -147,6 +142,7 @@ final class SnapshotTransfers {
         long index = event.index();
         if (image == null) {
             captureNotBeforeNanos = now + GONE_NANOS;
+            backoff.onFailure(now);
             log.log(
                     LOG,
                     Level.WARNING,
@@ -176,6 +172,7 @@ final class SnapshotTransfers {
     void onFailed(DriverInbox.ExportFailed event, long now) {
         if (event.snapshot().equals(export)) {
             captureNotBeforeNanos = now + UNUSED_NANOS;
+            backoff.onFailure(now);
             release();
         }
     }
@@ -194,11 +191,26 @@ final class SnapshotTransfers {
         }
     }
 
-    /** Whether a peer waits for an export that the state machine keeps failing to provide. */
-    boolean keepsFailing(long now) {
-        return backoff.failures() >= FAILURES_BEFORE_HAND_OVER
-                && backoff.isPausing(now)
-                && isExportNeeded();
+    /** A capture of a {@code damaged} state does not fail, but waits for its repair. */
+    ExportStatus status(boolean damaged, long now) {
+        if (!isExportNeeded()) {
+            return ExportStatus.IDLE;
+        }
+        if (capturing) {
+            return damaged ? ExportStatus.FAILING : ExportStatus.RUNNING;
+        }
+        if (export != null) {
+            return isUnused(now) ? ExportStatus.IDLE : ExportStatus.RUNNING;
+        }
+        return backoff.keepsFailing() && isPausing(now) ? ExportStatus.FAILING : ExportStatus.IDLE;
+    }
+
+    private boolean isPausing(long now) {
+        return now - captureNotBeforeNanos < 0 || backoff.isPausing(now);
+    }
+
+    private boolean isUnused(long now) {
+        return ready && now - unusedAtNanos >= 0;
     }
 
     void onChunkRequest(ServerId from, Message.FetchSnapshot request, long now) {
@@ -232,7 +244,7 @@ final class SnapshotTransfers {
             return;
         }
         long index = export.lastIncludedIndex();
-        boolean unused = ready && now - unusedAtNanos >= 0;
+        boolean unused = isUnused(now);
         // A follower may go on downloading from a former leader.
         boolean done =
                 !isExportNeeded()

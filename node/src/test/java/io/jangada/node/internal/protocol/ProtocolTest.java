@@ -160,7 +160,7 @@ class ProtocolTest {
     @Test
     void refusesATransferToAVoterThatDoesNotApply() {
         lead();
-        ProtocolInput tick = new ProtocolInput.FitnessReviewed(false, false, false);
+        ProtocolInput tick = new ProtocolInput.FitnessReviewed(ExportStatus.IDLE, false, false);
         var refusal =
                 new ProtocolOutput.TransferAnswered(
                         7, new TransferOutcome.Refused(Refusal.NOT_CAUGHT_UP));
@@ -172,7 +172,7 @@ class ProtocolTest {
     @Test
     void unfitLeaderHandsOverOnceAVoterHasApplied() {
         lead();
-        ProtocolInput tick = new ProtocolInput.FitnessReviewed(true, false, false);
+        ProtocolInput tick = new ProtocolInput.FitnessReviewed(ExportStatus.FAILING, false, false);
         assertThat(report(20, step(10, tick), 2)).isEmpty();
         assertThat(report(40, step(30, tick), 3))
                 .contains(

@@ -124,7 +124,7 @@ final class DamagedStateTest extends DurableClusterTestBase {
 
         leader.storage.damaged = true;
         world.partitioned.clear();
-        world.lost = _ -> false;
+        world.lost = Message.TimeoutNow.class::isInstance; // A hand-over would end the wait too.
         world.all().forEach(one -> awaitRepair(one, 80 + READS_DAMAGE));
     }
 

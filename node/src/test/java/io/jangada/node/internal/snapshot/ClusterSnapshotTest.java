@@ -163,6 +163,24 @@ class ClusterSnapshotTest {
     }
 
     @Test
+    void handsOverIfItCannotReplaceTheCorruptSnapshotThatAFollowerNeeds() {
+        VirtualMember leader = world.leader();
+        VirtualMember follower = world.follower();
+        world.partitioned.add(follower.id);
+        add(103);
+        var _ = world.await(leader.member.saveSnapshot()); // No peer has one of this index.
+        corruptSnapshot(leader);
+        leader.counter.onSnapshotStep =
+                _ -> {
+                    throw new IllegalStateException("on purpose");
+                };
+        world.partitioned.clear();
+        world.until(() -> follower.counter.sum == 103);
+
+        assertThat(leader.isLeader()).isFalse();
+    }
+
+    @Test
     void replacesSnapshotFoundCorruptWhileServingIt() {
         VirtualMember follower = world.follower();
         world.partitioned.add(follower.id);

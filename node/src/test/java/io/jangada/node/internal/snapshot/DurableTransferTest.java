@@ -304,6 +304,40 @@ class DurableTransferTest extends DurableClusterTestBase {
         awaitSum(follower, 50);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"no image", "changing image", "damaged state"})
+    void handsOverIfItHasNoSnapshotToSend(String cause) {
+        VirtualMember leader = world.leader();
+        VirtualMember follower = leaveBehind();
+        leader.counter.supportsSnapshots = !cause.equals("no image");
+        leader.storage.changesWhenRead = cause.equals("changing image");
+        // These members allow only cluster version 1, so they do not repair each other.
+        leader.storage.damaged = cause.equals("damaged state");
+        world.run(5_000 * MS);
+
+        awaitSum(follower, 50);
+        assertThat(leader.isLeader()).isFalse();
+    }
+
+    @Test
+    void preferredMemberWaitsForASlowSnapshot() {
+        VirtualMember leader = world.leader();
+        VirtualMember follower = leaveBehind();
+        VirtualMember preferred =
+                world.all().stream()
+                        .filter(one -> one != leader && one != follower)
+                        .findAny()
+                        .orElseThrow();
+        leader.servingSnapshots = false;
+        world.priorities.put(preferred.id, 1);
+        world.run(15_000 * MS);
+        assertThat(leader.isLeader()).isTrue();
+
+        leader.servingSnapshots = true;
+        awaitSum(follower, 50);
+        world.until(preferred::isLeader);
+    }
+
     @Test
     void handsOverIfTheImageStaysUnreadable() {
         VirtualMember leader = world.leader();

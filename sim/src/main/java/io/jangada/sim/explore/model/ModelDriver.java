@@ -2,6 +2,7 @@ package io.jangada.sim.explore.model;
 
 import io.jangada.node.Observer;
 import io.jangada.node.boot.LogPosition;
+import io.jangada.node.internal.protocol.ExportStatus;
 import io.jangada.node.internal.protocol.Facts;
 import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.protocol.ProtocolInput;
@@ -230,7 +231,7 @@ public final class ModelDriver {
     }
 
     private void quiesce(List<ServerId> unreachable) {
-        step(new ProtocolInput.FitnessReviewed(false, false, false));
+        step(new ProtocolInput.FitnessReviewed(ExportStatus.IDLE, false, false));
         ProtocolInput review = new ProtocolInput.IdlenessReviewed(false, unreachable);
         step(review);
         expire(RuleTimer.IDLE);
