@@ -2,10 +2,10 @@ package io.jangada.node.internal.protocol;
 
 /** How a leader is doing with the snapshot that a follower needs to catch up. */
 public enum ExportStatus {
-    /** Nothing depends on who leads. */
+    /** No follower depends on this leader staying or handing over. */
     IDLE,
-    /** It is being prepared or sent, and another leader would have to start over. */
+    /** The leader is preparing or sending the snapshot, and a new leader would start over. */
     RUNNING,
-    /** This member cannot provide it, so another should lead. */
+    /** The leader cannot make the snapshot, so another member should lead. */
     FAILING
 }
