@@ -17,6 +17,12 @@ import io.netty.handler.codec.http2.UniformStreamByteDistributor;
  * ordinary clients of etcd exceed.
  */
 public final class Http2Codec {
+    /**
+     * What a stream may send in its turn. With Netty's 1 KiB, a congested connection spends its CPU
+     * on frames. With much more, a lease renewal would wait long behind large responses.
+     */
+    private static final int TURN_BYTES_MIN = 4 << 10;
+
     final FrameBatcher batcher = new FrameBatcher();
 
     private final Http2ConnectionEncoder encoder;
@@ -25,10 +31,9 @@ public final class Http2Codec {
     private Http2Codec(boolean server, int remoteStreamsMax) {
         Http2Connection streams = new DefaultHttp2Connection(server);
         // Clients of etcd set no priorities, and Netty's default keeps a tree of them.
-        streams.remote()
-                .flowController(
-                        new DefaultHttp2RemoteFlowController(
-                                streams, new UniformStreamByteDistributor(streams)));
+        var distributor = new UniformStreamByteDistributor(streams);
+        distributor.minAllocationChunk(TURN_BYTES_MIN);
+        streams.remote().flowController(new DefaultHttp2RemoteFlowController(streams, distributor));
         streams.local()
                 .flowController(
                         new DefaultHttp2LocalFlowController(

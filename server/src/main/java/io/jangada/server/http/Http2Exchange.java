@@ -51,8 +51,17 @@ final class Http2Exchange extends HttpExchange {
 
     @Override
     Future<?> sendData(ByteBuf data, boolean last) {
+        if (data.readableBytes() > WriteSlicer.SLICE_BYTES) {
+            // Short responses, the common case, save this allocation.
+            memory().setWaitsForConnection(this::waitsForConnection);
+        }
         return output.slicer.writeSliced(
                 data, output, (slice, end) -> sendSlice(slice, end && last));
+    }
+
+    private boolean waitsForConnection() {
+        return output.slicer.hasProgress(context.executor().ticker().nanoTime())
+                && http2.encoder().flowController().windowSize(stream) > 0;
     }
 
     private Future<?> sendSlice(ByteBuf slice, boolean last) {

@@ -13,6 +13,8 @@ import io.netty.util.concurrent.Future;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.concurrent.TimeUnit;
+
 /**
  * Cuts large writes into slices, because a write reports only its end and a slow reader would look
  * like a stalled one. As a handler it follows the encoders of HTTP/1 and WebSocket, so their chunks
@@ -34,6 +36,8 @@ final class WriteSlicer extends ChannelOutboundHandlerAdapter {
 
     private @Nullable ResponseOutput output;
     private long sentBytes;
+    private long observedBytes = -1;
+    private long observedNanos;
 
     private WriteSlicer() {}
 
@@ -74,6 +78,15 @@ final class WriteSlicer extends ChannelOutboundHandlerAdapter {
     /** Returns what the socket has taken, of all exchanges. */
     long sentBytes() {
         return sentBytes;
+    }
+
+    /** Returns false once calls of this method have seen no slice sent for a transfer's step. */
+    boolean hasProgress(long nowNanos) {
+        if (sentBytes != observedBytes) {
+            observedBytes = sentBytes;
+            observedNanos = nowNanos;
+        }
+        return nowNanos - observedNanos < TimeUnit.SECONDS.toNanos(Transfer.STEP_SECONDS_MAX);
     }
 
     /** Writes and releases {@code data}. Returns the result of its last slice. */

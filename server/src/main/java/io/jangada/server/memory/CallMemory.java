@@ -11,7 +11,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The owner of one call's reservations, which closes them all when the call ends. Thread-safe,
- * except for the methods on admission and on the request, which belong to the call's event loop.
+ * except for the methods on admission, contention and the request, which belong to the call's event
+ * loop.
  */
 public final class CallMemory {
     /** A request or a response that takes no more than this is covered by its call. */
@@ -53,6 +54,7 @@ public final class CallMemory {
     private final List<Reservation> reservations = new ArrayList<>(2);
     private @Nullable Future<?> waitTimer;
     private @Nullable Reservation response;
+    private BooleanSupplier waitsForConnection = () -> false;
     private boolean hasDeadline;
     private long waitEndNanos;
     private volatile boolean closed;
@@ -392,8 +394,24 @@ public final class CallMemory {
 
     /** Returns whether other calls lack memory that this one holds. */
     public synchronized boolean isContended() {
-        return reservations.stream().anyMatch(Reservation::isContended)
+        return reservations.stream().anyMatch(this::isContended)
                 || (shared != null && shared.isContended());
+    }
+
+    /**
+     * Returns whether others lack the memory of one of this call's reservations. A response that
+     * waits for its connection does not yield to further responses on it, which would only wait
+     * too.
+     */
+    public synchronized boolean isContended(Reservation held) {
+        return (held.equals(response) && waitsForConnection.getAsBoolean())
+                ? held.isContendedByOtherClients()
+                : held.isContended();
+    }
+
+    /** Sets the test for whether the client is ready for more than its connection carries. */
+    public synchronized void setWaitsForConnection(BooleanSupplier test) {
+        waitsForConnection = test;
     }
 
     /** Releases everything. Only the call's transport may do so. */

@@ -191,7 +191,7 @@ public final class MemoryAccount {
             if (resized) {
                 move(reservation, bytes);
             } else if (onGranted == null) {
-                lane.contendedUntilNanos = nanoClock.getAsLong() + CONTENDED_NANOS;
+                lane.onDenied(reservation.client, nanoClock.getAsLong() + CONTENDED_NANOS);
             } else {
                 reservation.waiter = lane.enqueue(reservation, bytes, onGranted);
                 reservation.waitStartNanos = nanoClock.getAsLong();
@@ -213,7 +213,7 @@ public final class MemoryAccount {
             if (bytes > reservation.bytes
                     && !fits(reservation, lane, bytes)
                     && !fitsOverdraft(reservation, lane, bytes)) {
-                lane.contendedUntilNanos = nanoClock.getAsLong() + CONTENDED_NANOS;
+                lane.onDenied(reservation.client, nanoClock.getAsLong() + CONTENDED_NANOS);
                 return false;
             }
             endWait(reservation, /* served= */ false);
@@ -288,7 +288,7 @@ public final class MemoryAccount {
             if (waiter == null) {
                 return false;
             }
-            waiter.lane().contendedUntilNanos = nanoClock.getAsLong() + CONTENDED_NANOS;
+            waiter.lane().onDenied(reservation.client, nanoClock.getAsLong() + CONTENDED_NANOS);
             endWait(reservation, /* served= */ false);
             granted = serveWaiters();
         }
@@ -296,12 +296,19 @@ public final class MemoryAccount {
         return true;
     }
 
-    /** A lane that borrows holds memory that any other lane could use. */
-    synchronized boolean isContended(Reservation reservation) {
+    /**
+     * A lane that borrows holds memory that any other lane could use.
+     *
+     * @param ignored a client whose needs in the reservation's own lane do not count
+     */
+    synchronized boolean isContended(Reservation reservation, @Nullable ClientMemory ignored) {
         ReservationLane own = reservation.lane;
+        long nowNanos = nanoClock.getAsLong();
         return own.borrowedBytes() > 0
-                ? lanes.stream().anyMatch(this::lacksMemory)
-                : lacksMemory(own);
+                ? lanes.stream()
+                        .anyMatch(lane ->
+                                lane.lacksMemory(lane.equals(own) ? ignored : null, nowNanos))
+                : own.lacksMemory(ignored, nowNanos);
     }
 
     synchronized boolean hasUrgentWaiterBehind(Reservation holder) {
@@ -313,10 +320,6 @@ public final class MemoryAccount {
         if (holder.bytes > 0) {
             holder.lane.onHolderStalled();
         }
-    }
-
-    private boolean lacksMemory(ReservationLane lane) {
-        return lane.waiterCount() > 0 || nanoClock.getAsLong() - lane.contendedUntilNanos < 0;
     }
 
     private void endWait(Reservation reservation, boolean served) {
@@ -369,14 +372,21 @@ public final class MemoryAccount {
         return granted;
     }
 
-    /** Prefers the later kinds, whose calls then release the earlier ones. */
+    /**
+     * Of the waiters that fit, prefers the one whose lane has borrowed least. A long queue would
+     * otherwise take back all that its lane frees. Among equals it prefers the later kinds, whose
+     * calls release the earlier ones.
+     */
     private ReservationLane.@Nullable Waiter nextThatFits() {
-        for (int i = lanes.size() - 1; i >= 0; i--) {
-            ReservationLane.Waiter next = lanes.get(i).next();
-            if (next != null && fits(next.reservation(), next.lane(), next.bytes())) {
-                return next;
+        ReservationLane.Waiter best = null;
+        for (ReservationLane lane : lanes) {
+            ReservationLane.Waiter next = lane.next();
+            if (next != null
+                    && (best == null || lane.borrowedBytes() <= best.lane().borrowedBytes())
+                    && fits(next.reservation(), lane, next.bytes())) {
+                best = next;
             }
         }
-        return null;
+        return best;
     }
 }

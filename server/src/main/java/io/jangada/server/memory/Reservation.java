@@ -86,7 +86,12 @@ public final class Reservation implements AutoCloseable {
 
     /** Returns whether others lack memory that this reservation holds. */
     public boolean isContended() {
-        return bytes > 0 && client.account().isContended(this);
+        return bytes > 0 && client.account().isContended(this, null);
+    }
+
+    /** Like {@link #isContended}, but leaves out its client's other needs in the same lane. */
+    boolean isContendedByOtherClients() {
+        return bytes > 0 && client.account().isContended(this, client);
     }
 
     @Override

@@ -54,7 +54,6 @@ final class ReservationLane {
     final boolean large;
     final long guaranteedBytes;
     long usedBytes;
-    long contendedUntilNanos;
 
     /** The part of {@link #usedBytes} that was granted in LIFO turns. */
     long lifoBytes;
@@ -79,6 +78,12 @@ final class ReservationLane {
 
     /** The most waiters since the queue was last empty. */
     private int waitersPeak;
+
+    private @Nullable ClientMemory lastDenied;
+    private long contendedUntilNanos;
+
+    /** Like {@link #contendedUntilNanos}, but without the denials of {@link #lastDenied}. */
+    private long contendedByOthersUntilNanos;
 
     ReservationLane(MemoryKind kind, boolean large, long guaranteedBytes, long nowNanos) {
         this.kind = kind;
@@ -105,6 +110,23 @@ final class ReservationLane {
 
     int waiterCount() {
         return waiters.size();
+    }
+
+    /** Marks the lane as contended, because a client was refused or gave up waiting. */
+    void onDenied(ClientMemory client, long untilNanos) {
+        if (!client.equals(lastDenied)) {
+            lastDenied = client;
+            contendedByOthersUntilNanos = contendedUntilNanos;
+        }
+        contendedUntilNanos = untilNanos;
+    }
+
+    /** Returns whether any client but {@code ignored} waits here or was recently denied. */
+    boolean lacksMemory(@Nullable ClientMemory ignored, long nowNanos) {
+        int ignoredWaiters = ignored == null ? 0 : ignored.waiterCounts[index];
+        boolean ignoresLast = ignored != null && ignored.equals(lastDenied);
+        long untilNanos = ignoresLast ? contendedByOthersUntilNanos : contendedUntilNanos;
+        return waiters.size() > ignoredWaiters || nowNanos - untilNanos < 0;
     }
 
     boolean hasUrgentWaiter() {

@@ -30,7 +30,7 @@ final class ElementMemory {
 
     /** Returns true if the caller must drop the element. */
     boolean releaseIfContended() {
-        if (released || !response.isContended()) {
+        if (released || !call.isContended(response)) {
             return false;
         }
         released = true;

@@ -13,6 +13,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.util.concurrent.Future;
 
 import org.junit.jupiter.api.Test;
@@ -136,6 +138,64 @@ final class StalledResponseTest {
         readFor(100, 80_000);
         assertThat(written.isSuccess()).isTrue();
         assertThat(exchanges.getFirst().hasEnded()).as("an idle stream is not stalled").isFalse();
+    }
+
+    @Test
+    void responseOnCongestedConnectionYieldsOnlyToOtherConnections() {
+        CallMemory memory = respondBeforeOwnWaiter(WIDE_WINDOWS);
+        readFor(10, 14_000);
+        assertThat(memory.isContended()).isFalse();
+        assertThat(memory.bytes()).isGreaterThan(LENGTH);
+        makeAnotherCallWait();
+        assertThat(memory.isContended()).isTrue();
+    }
+
+    @Test
+    void pausedStreamYieldsToItsOwnConnection() {
+        CallMemory memory = respondBeforeOwnWaiter(windowUpdate(0, LENGTH));
+        readFor(1, LENGTH);
+        assertThat(memory.isContended()).isTrue();
+    }
+
+    @Test
+    void responseOnStalledConnectionYieldsToItsOwnConnection() {
+        var _ = respondBeforeOwnWaiter(windowUpdate(1, LENGTH));
+        readFor(10, LENGTH);
+        assertThat(received).endsWith(RESET_WITH_INTERNAL_ERROR);
+    }
+
+    private static String windowUpdate(int stream, int bytes) {
+        return TestConnection.frame(
+                Http2FrameTypes.WINDOW_UPDATE, 0, stream, TestConnection.int32(bytes));
+    }
+
+    private CallMemory respondBeforeOwnWaiter(String windows) {
+        HttpExchange exchange = request(PREFACE + GET_ON_STREAM_1 + windows);
+        CallMemory memory = exchange.memory();
+        memory.response().forceResize(LENGTH);
+        Future<?> _ = respond(exchange);
+        var waiter = memory.client().newReservation(MemoryKind.RESPONSES);
+        assertThat(waiter.resizeOrWait(account.totalBytes(), () -> {})).isFalse();
+        return memory;
+    }
+
+    @Test
+    void competingStreamsDoNotSplitASmallWindow() {
+        StringBuilder calls = new StringBuilder(PREFACE);
+        for (int stream = 1; stream < 16; stream += 2) {
+            calls.append(TestConnection.call(stream));
+        }
+        var _ = request(calls.toString());
+        for (HttpExchange exchange : exchanges) {
+            Future<?> _ = respond(exchange);
+        }
+        readFor(1, LENGTH);
+        received.setLength(0);
+
+        client.writeInbound(Unpooled.copiedBuffer(windowUpdate(0, 4096), ISO_8859_1));
+        readFor(1, LENGTH);
+
+        assertThat(received.length()).isEqualTo(Http2CodecUtil.FRAME_HEADER_LENGTH + 4096);
     }
 
     @Test

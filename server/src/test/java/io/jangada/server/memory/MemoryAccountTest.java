@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.ArrayList;
@@ -57,6 +58,36 @@ final class MemoryAccountTest {
                     .isBetween(account.guaranteedBytes(kind), account.bytesMax(kind));
         }
         assertThat(usedBytes()).isEqualTo(128 * MIB);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RESPONSES, REQUESTS", "EVENTS, REQUESTS"})
+    void freedMemoryGoesToTheKindThatHasBorrowedLess(MemoryKind more, MemoryKind less) {
+        Reservation holder = hold(more, MIB);
+        for (MemoryKind kind : List.of(more, less)) {
+            fill(kind, MIB);
+            assertThat(empty(kind).resizeOrWait(MIB, () -> granted.add(kind.label()))).isFalse();
+        }
+        holder.close();
+        assertThat(granted).containsExactly(less.label());
+    }
+
+    @Test
+    void ownRefusalsNeitherCountAsOtherClientsNorHideThem() {
+        Reservation holder = hold(RESPONSES, account.freeBytes(RESPONSES));
+        Reservation own = holder.client.newReservation(RESPONSES);
+        assertThat(own.tryResize(MIB)).isFalse();
+        assertThat(holder.isContendedByOtherClients()).isFalse();
+
+        assertThat(empty(RESPONSES).tryResize(MIB)).isFalse();
+        nowNanos += MemoryAccount.CONTENDED_NANOS / 2;
+        assertThat(own.tryResize(MIB)).isFalse();
+        assertThat(own.tryResize(MIB)).isFalse();
+        assertThat(holder.isContendedByOtherClients()).isTrue();
+
+        nowNanos += MemoryAccount.CONTENDED_NANOS / 2;
+        assertThat(holder.isContendedByOtherClients()).isFalse();
+        assertThat(holder.isContended()).isTrue();
     }
 
     @ParameterizedTest

@@ -79,6 +79,16 @@ final class ElementReloadingTest {
     }
 
     @Test
+    void congestedConnectionReloadsNothingForItsOwnWaitingCalls() {
+        call.setWaitsForConnection(() -> true);
+        CompletableFuture<Status> result = start(false);
+        Reservation own = call.client().newReservation(MemoryKind.RESPONSES);
+        assertThat(own.resizeOrWait(account.totalBytes(), () -> {})).isFalse();
+        readToEnd(result);
+        assertThat(loads).isEqualTo(WHOLE.getKvsCount());
+    }
+
+    @Test
     void begunResponsePassesNewOnesAndOutwaitsTheirLimit() {
         call.setTimeout(0);
         CompletableFuture<Status> result = startAndLoseMemory();
