@@ -54,7 +54,7 @@ record RowResult(
     /** Each run requests 80 membership changes. */
     private static final int CHANGE_RUNS = 260;
 
-    /** Each run aims six crashes at each activity, so that at least 1,000 hit each one. */
+    /** Each run aims six or more crashes at each activity, so that at least 1,000 hit each one. */
     private static final int INSIDE_RUNS = 200;
 
     /** Seeds for each scripted scenario. */

@@ -45,7 +45,8 @@ public final class MidOperationCrashRow extends SeededRow {
     private static final KeyValueLoad.Size LOAD = new KeyValueLoad.Size(5, 8, SECOND / 20, 1 << 10);
 
     /**
-     * Creates the row with {@code seeds} runs, each of which aims six crashes at every activity.
+     * Creates the row with {@code seeds} runs, each of which aims at least six crashes at every
+     * activity.
      */
     public MidOperationCrashRow(int seeds) {
         super(
@@ -61,8 +62,9 @@ public final class MidOperationCrashRow extends SeededRow {
         long at = 2 * SECOND;
         for (int round = 0; round < ROUNDS; round++) {
             List<Activity> activities = new ArrayList<>(List.of(Activity.values()));
-            activities.add(
-                    Activity.CUT); // twice, because there is not always something to truncate
+            // These come twice: there is not always something to truncate, and a leader whose
+            // store flushes slowly still has the log that a returning member needs.
+            activities.addAll(List.of(Activity.CUT, Activity.RECEPTION));
             for (Activity activity : activities) {
                 addCrash(faults, at + choice.between(0, ELECTION), activity, choice);
                 at += CYCLE;

@@ -53,6 +53,9 @@ final class FaultScenarioRowsTest {
         for (String what : List.of("image", "reception", "compaction", "cut", "vote")) {
             assertThat(tally.of("crash inside " + what)).as(what).isGreaterThan(5);
         }
+        assertThat(tally.of("crash inside reception"))
+                .as("the row needs five in each run")
+                .isGreaterThan(10);
         assertThat(tally.of("crash inside recovery from a crash inside recovery"))
                 .isGreaterThan(10)
                 .isLessThan(tally.of("crash inside recovery"));
