@@ -20,7 +20,7 @@ import java.util.List;
             "CPU 0, so this needs taskset and at least two CPUs. A * marks a row in which the",
             "sender could not keep up the rate. All acknowledged transactions are read back.",
             "The capacity is the best goodput of 64 closed-loop clients. The row \"closed\"",
-            "measures them once more, and the peak is the highest goodput of any row."
+            "is their last measurement, and the peak is the highest goodput of any row."
         })
 final class OverloadCommand extends BenchCommand {
     @Option(

@@ -5,11 +5,9 @@ import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
 import io.jangada.bench.load.OpenLoopLoad;
 import io.jangada.bench.load.OpenLoopLoad.RunCounts;
 import io.jangada.bench.report.BenchOutput;
-import io.jangada.bench.scenario.OverloadResult.LoadLevel;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
@@ -61,25 +59,18 @@ public record OverloadBench(double seconds, List<Double> multiples, int rounds) 
                 OpenLoopLoad load = new OpenLoopLoad(cluster)) {
             BenchOutput.progress("warming up");
             findCapacity(load);
-            List<RunCounts> closedLoop = new ArrayList<>();
-            List<LoadLevel> levels =
-                    multiples.stream().map(each -> new LoadLevel(each, new ArrayList<>())).toList();
-            double capacity;
+            OverloadRounds measured;
             try (BackgroundClients _ = background.apply(cluster)) {
                 BenchOutput.progress("measuring the capacity");
-                capacity = findCapacity(load);
+                measured = new OverloadRounds(findCapacity(load), multiples);
                 for (int round = 1; round <= rounds; round++) {
                     BenchOutput.progress("round %d of %d".formatted(round, rounds));
-                    closedLoop.add(saturate(load));
-                    for (LoadLevel level : levels) {
-                        level.runs().add(offer(load, level.multiple(), capacity));
-                    }
+                    measured.runRound(saturate(load), rate -> offer(load, rate));
                 }
             }
             BenchOutput.progress("verifying the acknowledged writes");
             BenchOutput.progress("verified " + load.verify() + " transactions");
-            return new OverloadResult(
-                    product.label, capacity, closedLoop, levels, cluster.residentBytesMax());
+            return measured.result(product.label, cluster.residentBytesMax());
         }
     }
 
@@ -110,12 +101,11 @@ public record OverloadBench(double seconds, List<Double> multiples, int rounds) 
         return counts;
     }
 
-    private RunCounts offer(OpenLoopLoad load, double multiple, double capacity) {
-        RunCounts counts = load.run(multiple * capacity, seconds);
+    private RunCounts offer(OpenLoopLoad load, double rate) {
+        RunCounts counts = load.run(rate, seconds);
         load.compact();
         BenchOutput.progress(
-                "%s times the capacity: %.0f transactions per second"
-                        .formatted(multiple, counts.goodput()));
+                "%.0f offered: %.0f transactions per second".formatted(rate, counts.goodput()));
         return counts;
     }
 }
