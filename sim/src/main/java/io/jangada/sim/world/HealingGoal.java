@@ -23,6 +23,13 @@ public interface HealingGoal {
      */
     @Nullable String missing(List<ServerId> participants);
 
+    /**
+     * The time that a configured rate limit adds to the goal's time limit. It may grow meanwhile.
+     */
+    default long allowanceNanos() {
+        return 0;
+    }
+
     /** Called once, when nothing is missing any more. */
     default void onReached() {}
 }

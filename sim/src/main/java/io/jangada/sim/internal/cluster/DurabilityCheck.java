@@ -3,7 +3,6 @@ package io.jangada.sim.internal.cluster;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Frame;
 import io.jangada.node.ImageOutcome;
-import io.jangada.node.Member;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
@@ -12,6 +11,7 @@ import io.jangada.raft.Input;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
+import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
 import io.jangada.sim.world.DurableCase;
 
@@ -196,20 +196,19 @@ public final class DurabilityCheck {
 
     /**
      * The core is also given the position of a lost snapshot, before any chunk has arrived. A
-     * leader downloads a snapshot only for a repair.
+     * leader's download may have begun before its election, or outlast the repair that needed it.
      */
-    private boolean mayHaveDownloaded(Raft raft) {
-        Member<?> member = host.member();
+    private boolean mayHaveDownloaded(Raft raft, Snapshot snapshot) {
         return chunkReceived
                 && (raft.status().role() != Standing.LEADER
-                        || (member != null && member.metrics().awaitsRepairSnapshot()));
+                        || host.disk.has("snapshot-" + CrashPointInjector.name(snapshot)));
     }
 
     /** Called after each step of the member's core. */
     public void onStep(CoreStep step) {
         Raft raft = step.raft();
         if (step.input() instanceof Input.SnapshotReceived(var snapshot)
-                && mayHaveDownloaded(raft)) {
+                && mayHaveDownloaded(raft, snapshot)) {
             downloaded = true;
             String checkpoint =
                     "checkpoint-%016x-%016x"

@@ -4,6 +4,7 @@ import io.jangada.node.Member;
 import io.jangada.node.NodeMetrics;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
+import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.world.HealingGoal;
@@ -13,8 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -118,7 +121,10 @@ final class HealingPhase<R> {
 
     private boolean awaitGoal(HealingGoal awaited) {
         boolean reached =
-                awaitNothingMissing(awaited.invariant(), () -> awaited.missing(members()));
+                awaitNothingMissing(
+                        awaited.invariant(),
+                        () -> awaited.missing(members()),
+                        awaited::allowanceNanos);
         if (reached) {
             awaited.onReached();
         }
@@ -262,11 +268,16 @@ final class HealingPhase<R> {
     }
 
     boolean awaitNothingMissing(String invariant, Supplier<@Nullable String> missing) {
+        return awaitNothingMissing(invariant, missing, () -> 0);
+    }
+
+    private boolean awaitNothingMissing(
+            String invariant, Supplier<@Nullable String> missing, LongSupplier allowanceNanos) {
         long step = world.heartbeat();
         long longest = 2 * world.electionTimeout();
         long end = world.now() + ELECTION_TIMEOUTS_MAX * longest + CLIENT_ALLOWANCE_NANOS;
         for (String what = missing.get(); what != null; what = missing.get()) {
-            if (world.now() >= end) {
+            if (world.now() >= end + allowanceNanos.getAsLong()) {
                 reportTimeout(invariant, what);
                 return false;
             }
@@ -282,9 +293,21 @@ final class HealingPhase<R> {
      * power cut leaves in the last batch is corruption too.
      */
     private boolean isExcused() {
+        if (world.hosts().stream().anyMatch(this::isLostSoleVoter)) {
+            return true;
+        }
         return !isMajorityUp(this::canVote)
                 && (world.hosts().stream().anyMatch(host -> host.corrupted)
                         || isMajorityUp(host -> canVote(host) || host.mayFindGarbage()));
+    }
+
+    /** A sole voter that has lost its state refuses to start, and its learners elect nobody. */
+    private boolean isLostSoleVoter(SimHost<R> host) {
+        Members members = world.oracle().members(host.id);
+        return world.setup().changes()
+                && host.corrupted
+                && host.startRefusal != null
+                && members.voters().equals(Set.of(host.id));
     }
 
     private void reportTimeout(String invariant, String what) {

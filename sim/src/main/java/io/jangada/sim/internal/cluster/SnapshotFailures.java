@@ -10,6 +10,7 @@ import io.jangada.sim.world.HealingGoal;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -25,6 +26,9 @@ public final class SnapshotFailures implements Extension, HealingGoal {
     private static final int FAILURES_MAX = 4;
 
     private static final double FAILURE_CHANCE = 0.6;
+
+    /** The snapshot in progress and its replacement are each written and then verified. */
+    private static final int THROTTLED_PASSES = 4;
 
     /** What a snapshot is taken for. */
     enum Purpose {
@@ -51,6 +55,7 @@ public final class SnapshotFailures implements Extension, HealingGoal {
     private final SimWorld<?> world;
     private final Choice choice;
     private final TreeMap<ServerId, Injector> running = new TreeMap<>();
+    private long largestSnapshotBytes;
 
     public SnapshotFailures(SimWorld<?> world) {
         this.world = world;
@@ -85,6 +90,13 @@ public final class SnapshotFailures implements Extension, HealingGoal {
             }
         }
         return null;
+    }
+
+    @Override
+    public long allowanceNanos() {
+        return Duration.ofSeconds(THROTTLED_PASSES * largestSnapshotBytes)
+                .dividedBy(world.setup().snapshots().bytesPerSecond())
+                .toNanos();
     }
 
     /** The failures of one start of a member. */
@@ -132,9 +144,10 @@ public final class SnapshotFailures implements Extension, HealingGoal {
         }
     }
 
-    private static class FailingImage implements Image {
+    private class FailingImage implements Image {
         private final Image image;
         final Consumer<Step> onStep;
+        private long bytesRead;
 
         FailingImage(Image image, Consumer<Step> onStep) {
             this.image = image;
@@ -144,7 +157,10 @@ public final class SnapshotFailures implements Extension, HealingGoal {
         @Override
         public @Nullable Bytes next() {
             onStep.accept(Step.READ);
-            return image.next();
+            Bytes piece = image.next();
+            bytesRead += piece == null ? 0 : piece.size();
+            largestSnapshotBytes = Math.max(largestSnapshotBytes, bytesRead);
+            return piece;
         }
 
         @Override
@@ -154,7 +170,7 @@ public final class SnapshotFailures implements Extension, HealingGoal {
         }
     }
 
-    private static final class FailingSeekableImage extends FailingImage implements SeekableImage {
+    private final class FailingSeekableImage extends FailingImage implements SeekableImage {
         private final SeekableImage seekable;
 
         FailingSeekableImage(SeekableImage image, Consumer<Step> onStep) {
