@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Fuzzes every gRPC method with random messages and malformed bytes. */
@@ -162,10 +163,21 @@ final class GrpcFuzzTest {
     /** The request is 64 KiB of gzip that expands to a put of 64 MiB. */
     @Test
     void rejectsDecompressionBombWithoutExpandingIt() {
+        // The count includes the member's background work, but an expansion would show every time.
+        long least =
+                LongStream.generate(GrpcFuzzTest::bytesAllocatedForBomb)
+                        .limit(3)
+                        .min()
+                        .orElseThrow();
+
+        assertThat(least).isLessThan((64 + 16) << 20);
+    }
+
+    private static long bytesAllocatedForBomb() {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getTotalThreadAllocatedBytes();
         assertThatThrownBy(() -> putOf64MiB("gzip")).hasMessageStartingWith("RESOURCE_EXHAUSTED");
-        assertThat(threads.getTotalThreadAllocatedBytes() - before).isLessThan((64 + 16) << 20);
+        return threads.getTotalThreadAllocatedBytes() - before;
     }
 
     private static void putOf64MiB(String compression) {
