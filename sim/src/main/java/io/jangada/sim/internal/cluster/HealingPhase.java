@@ -76,7 +76,9 @@ final class HealingPhase<R> {
                 host.start();
             } else {
                 host.powerCut();
-                host.startRefusal = "permanently down";
+                if (host.startRefusal == null) {
+                    host.startRefusal = "permanently down";
+                }
             }
         }
         return true;
@@ -307,6 +309,8 @@ final class HealingPhase<R> {
         return world.setup().changes()
                 && host.corrupted
                 && host.startRefusal != null
+                && host.startRefusal.contains("the log starts after index")
+                && world.leadingHosts().isEmpty()
                 && members.voters().equals(Set.of(host.id));
     }
 

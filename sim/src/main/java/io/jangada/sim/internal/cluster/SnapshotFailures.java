@@ -94,6 +94,9 @@ public final class SnapshotFailures implements Extension, HealingGoal {
 
     @Override
     public long allowanceNanos() {
+        if (running.values().stream().allMatch(injector -> injector.unsavedIndex == 0)) {
+            return 0; // Exports for peers are not throttled.
+        }
         return Duration.ofSeconds(THROTTLED_PASSES * largestSnapshotBytes)
                 .dividedBy(world.setup().snapshots().bytesPerSecond())
                 .toNanos();
