@@ -20,7 +20,8 @@ import java.util.List;
             "CPU 0, so this needs taskset and at least two CPUs. A * marks a row in which the",
             "sender could not keep up the rate. All acknowledged transactions are read back.",
             "The capacity is the best goodput of 64 closed-loop clients. The row \"closed\"",
-            "is their last measurement, and the peak is the highest goodput of any row."
+            "measures them once more, and the peak is the highest goodput of any row.",
+            "The heaviest load is a multiple of the best goodput measured until then."
         })
 final class OverloadCommand extends BenchCommand {
     @Option(

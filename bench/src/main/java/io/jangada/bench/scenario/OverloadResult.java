@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 /**
  * What {@link OverloadBench} measured for one product.
  *
- * @param capacity the mean of the rounds' capacities, in transactions per second; the offered loads
- *     are multiples of it
+ * @param capacity the best closed-loop measurement before the rounds, in transactions per second;
+ *     the offered loads are at least their multiples of it
  * @param closedLoop the closed-loop measurement of each round
  * @param residentBytes the highest peak resident memory of any member
  */

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 class OverloadRoundsTest {
-    private final OverloadRounds rounds = new OverloadRounds(100, List.of(10.0));
+    private final OverloadRounds rounds = new OverloadRounds(100, List.of(1.0, 10.0));
 
     @Test
     void loadRisesWithTheClosedLoop() {
@@ -19,7 +19,9 @@ class OverloadRoundsTest {
         runRound(140, 100);
 
         assertThat(offered()).containsExactly(1000.0, 1400.0);
-        assertThat(result().capacity()).isEqualTo(120);
+        assertThat(result().levels().getFirst().total().offered())
+                .as("the lighter load")
+                .isEqualTo(100);
     }
 
     @Test
@@ -42,7 +44,7 @@ class OverloadRoundsTest {
     private void runRound(long closedLoopGoodput, long overloadGoodput) {
         rounds.runRound(
                 oneSecond(closedLoopGoodput, closedLoopGoodput),
-                rate -> oneSecond((long) rate, overloadGoodput));
+                rate -> oneSecond((long) rate, Math.min((long) rate, overloadGoodput)));
     }
 
     private OverloadResult result() {
@@ -50,7 +52,7 @@ class OverloadRoundsTest {
     }
 
     private List<Double> offered() {
-        return result().levels().getFirst().runs().stream().map(RunCounts::offered).toList();
+        return result().levels().getLast().runs().stream().map(RunCounts::offered).toList();
     }
 
     private static RunCounts oneSecond(long sent, long done) {
