@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -311,7 +310,8 @@ final class HealingPhase<R> {
                 && host.startRefusal != null
                 && host.startRefusal.contains("the log starts after index")
                 && world.leadingHosts().isEmpty()
-                && members.voters().equals(Set.of(host.id));
+                && members.voters().size() == 1
+                && members.voters().contains(host.id);
     }
 
     private void reportTimeout(String invariant, String what) {
