@@ -105,7 +105,8 @@ public record OverloadBench(double seconds, List<Double> multiples, int rounds) 
         RunCounts counts = load.run(rate, seconds);
         load.compact();
         BenchOutput.progress(
-                "%.0f offered: %.0f transactions per second".formatted(rate, counts.goodput()));
+                "offered %.0f transactions per second, completed %.0f"
+                        .formatted(rate, counts.goodput()));
         return counts;
     }
 }

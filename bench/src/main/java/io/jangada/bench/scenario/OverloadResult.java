@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * What {@link OverloadBench} measured for one product.
  *
  * @param capacity the best closed-loop measurement before the rounds, in transactions per second;
- *     the offered loads are at least their multiples of it
+ *     {@link OverloadRounds} derives the offered loads from it
  * @param closedLoop the closed-loop measurement of each round
  * @param residentBytes the highest peak resident memory of any member
  */

@@ -24,7 +24,8 @@ public interface HealingGoal {
     @Nullable String missing(List<ServerId> participants);
 
     /**
-     * The time that a configured rate limit adds to the goal's time limit. It may grow meanwhile.
+     * The time that a configured rate limit adds to the goal's time limit. The healing phase asks
+     * again at each step.
      */
     default long allowanceNanos() {
         return 0;

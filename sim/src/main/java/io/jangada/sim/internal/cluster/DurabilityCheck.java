@@ -196,7 +196,8 @@ public final class DurabilityCheck {
 
     /**
      * The core is also given the position of a lost snapshot, before any chunk has arrived. A
-     * leader's download may have begun before its election, or outlast the repair that needed it.
+     * leader can finish a download that began before the election, or that no repair needs any
+     * more.
      */
     private boolean mayHaveDownloaded(Raft raft, Snapshot snapshot) {
         return chunkReceived
@@ -210,9 +211,7 @@ public final class DurabilityCheck {
         if (step.input() instanceof Input.SnapshotReceived(var snapshot)
                 && mayHaveDownloaded(raft, snapshot)) {
             downloaded = true;
-            String checkpoint =
-                    "checkpoint-%016x-%016x"
-                            .formatted(snapshot.lastIncludedIndex(), snapshot.lastIncludedTerm());
+            String checkpoint = "checkpoint-" + CrashPointInjector.name(snapshot);
             if (startedEmpty && host.isShipped() && host.disk.has(checkpoint)) {
                 world.count(IMPORTED); // Only the machine has this state, so I29 applies.
             } else {

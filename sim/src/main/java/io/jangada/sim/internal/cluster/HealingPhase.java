@@ -302,7 +302,10 @@ final class HealingPhase<R> {
                         || isMajorityUp(host -> canVote(host) || host.mayFindGarbage()));
     }
 
-    /** A sole voter that has lost its state refuses to start, and its learners elect nobody. */
+    /**
+     * Without a snapshot of the compacted log the sole voter refuses to start, and learners cannot
+     * elect a leader.
+     */
     private boolean isLostSoleVoter(SimHost<R> host) {
         Members members = world.oracle().members(host.id);
         return world.setup().changes()

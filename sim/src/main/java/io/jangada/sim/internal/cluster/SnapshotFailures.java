@@ -95,7 +95,7 @@ public final class SnapshotFailures implements Extension, HealingGoal {
     @Override
     public long allowanceNanos() {
         if (running.values().stream().allMatch(injector -> injector.unsavedIndex == 0)) {
-            return 0; // Exports for peers are not throttled.
+            return 0; // No member has a failed snapshot to replace.
         }
         return Duration.ofSeconds(THROTTLED_PASSES * largestSnapshotBytes)
                 .dividedBy(world.setup().snapshots().bytesPerSecond())
