@@ -248,7 +248,11 @@ public final class FileDisk implements Disk {
 
     @Override
     public void truncate(String file, long bytes) throws IOException {
-        channel(file).truncate(bytes);
+        try {
+            channel(file).truncate(bytes);
+        } catch (IOException failure) {
+            throw DiskErrors.classify(failure);
+        }
     }
 
     @Override

@@ -127,6 +127,8 @@ final class SparseDirectory implements Disk {
     public void truncate(String file, long bytes) throws IOException {
         try (DescriptorCache.Handle handle = acquire(file)) {
             handle.file.truncate(bytes);
+        } catch (IOException failure) {
+            throw DiskErrors.classify(failure);
         }
     }
 
