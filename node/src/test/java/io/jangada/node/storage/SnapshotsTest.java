@@ -17,6 +17,8 @@ import io.jangada.sim.wal.WalModel;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -315,6 +317,37 @@ final class SnapshotsTest {
         to = restart(next).journal.snapshots();
         assertThat(run(to, to.receive(sent.encode()))).isEqualTo(Outcome.DONE);
         assertThat(to.missing(0)).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1100, 0", "1100, 100", "1100, 512", "1100, 1099", "100, 1100"})
+    void downloadResumedWithAnotherSizeSurvivesPowerCut(int firstBytes, int secondBytes) {
+        MemoryDisk disk = new MemoryDisk();
+        download(begin(disk).journal.snapshots(), DATA.substring(0, firstBytes));
+        MemoryDisk next = disk.killed();
+        Snapshots to = restart(next).journal.snapshots();
+        Manifest sent = download(to, DATA.substring(0, secondBytes));
+        assertThat(run(to, to.finish())).isEqualTo(Outcome.DONE);
+
+        WalHarness again =
+                restart(next.afterPowerFailure(MemoryDisk.CrashOutcome.of(unit -> false)));
+
+        assertThat(again.recovered.snapshot()).isEqualTo(sent);
+        assertThat(read(again.journal.snapshots(), sent)).isEqualTo(DATA.substring(0, secondBytes));
+    }
+
+    /** Receives the missing chunks of a snapshot at index 20, and leaves it unfinished. */
+    private static Manifest download(Snapshots to, String data) {
+        Snapshots from = begin(new MemoryDisk()).journal.snapshots();
+        from.begin(20, 1, MEMBERS);
+        from.add(Bytes.utf8(data));
+        run(from, from.finish());
+        Manifest sent = newest(from);
+        assertThat(run(to, to.receive(sent.encode()))).isEqualTo(Outcome.DONE);
+        for (int number = to.missing(0); number >= 0; number = to.missing(number + 1)) {
+            assertThat(to.put(number, contents(from, sent, number))).isEqualTo(Outcome.DONE);
+        }
+        return sent;
     }
 
     private static Bytes contents(Snapshots from, Manifest sent, int number) {

@@ -169,6 +169,7 @@ public final class SnapshotDraft {
                     nextChunk++;
                     return false;
                 }
+                truncateToManifest();
                 phase = Phase.WRITING;
                 return true;
             }
@@ -196,6 +197,17 @@ public final class SnapshotDraft {
             }
         }
         return false;
+    }
+
+    /**
+     * A durable machine's snapshots of one index can differ, so a resumed file may have the tail of
+     * a longer snapshot. Recovery rejects a file whose size does not match its manifest.
+     */
+    private void truncateToManifest() throws IOException {
+        long fileBytes = SnapshotFiles.fileBytes(manifest());
+        if (disk.size(files.partialFile()) > fileBytes) {
+            disk.truncate(files.partialFile(), fileBytes);
+        }
     }
 
     private boolean isChunkIntact(int number) {
