@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -35,8 +36,10 @@ final class HealingPhase<R> {
     private final SimWorld<R> world;
     private final Choice choice;
     private final List<HealingGoal> goals = new ArrayList<>();
-    private final TreeSet<ServerId> reading = new TreeSet<>();
     private final TreeSet<ServerId> served = new TreeSet<>();
+
+    /** The process that has each host's pending read. A crashed process never answers. */
+    private final TreeMap<ServerId, Member<R>> reading = new TreeMap<>();
 
     /** The hosts that run in this phase. */
     private final List<SimHost<R>> healthy = new ArrayList<>();
@@ -195,13 +198,12 @@ final class HealingPhase<R> {
 
     private void readUnlessServed(SimHost<R> host) {
         Member<R> member = host.member();
-        if (member == null) {
-            reading.remove(host.id);
-        } else if (!served.contains(host.id) && reading.add(host.id)) {
+        if (member != null && !served.contains(host.id) && !member.equals(reading.get(host.id))) {
+            reading.put(host.id, member);
             var unused =
                     member.read(ReadMode.READ_INDEX)
                             .thenAccept(outcome -> {
-                                reading.remove(host.id);
+                                reading.remove(host.id, member);
                                 if (outcome instanceof ReadOutcome.Ready) {
                                     served.add(host.id);
                                 }
