@@ -21,11 +21,15 @@ record MetricMeasurement(
 
     /** Creates a measurement that took {@code nanos}, stamped with the current commit and date. */
     static MetricMeasurement of(
-            TestQualityMetric metric, Path root, long nanos, Map<String, Long> counts)
+            TestQualityMetric metric,
+            String command,
+            Path root,
+            long nanos,
+            Map<String, Long> counts)
             throws IOException, InterruptedException {
         return new MetricMeasurement(
                 metric.label(),
-                metric.command(),
+                command,
                 ScoreboardCommand.commit(root),
                 LocalDate.now(ZoneOffset.UTC).toString(),
                 Math.round(nanos / 1e8) / 10.0,

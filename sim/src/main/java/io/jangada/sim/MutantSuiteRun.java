@@ -23,8 +23,10 @@ import java.util.TreeMap;
  *
  * @param only ids of the mutants to run; empty for all
  * @param timeoutNanos time limit for each mutant
+ * @param command the command that a published result names
  */
-record MutantSuiteRun(List<String> only, long from, int seeds, long timeoutNanos, int threads) {
+record MutantSuiteRun(
+        List<String> only, long from, int seeds, long timeoutNanos, int threads, String command) {
 
     /**
      * Runs the mutants and returns the exit status.
@@ -78,7 +80,7 @@ record MutantSuiteRun(List<String> only, long from, int seeds, long timeoutNanos
         }
     }
 
-    private static MetricMeasurement reading(Path root, List<MutantResult> rows, long nanos)
+    private MetricMeasurement reading(Path root, List<MutantResult> rows, long nanos)
             throws IOException, InterruptedException {
         MutantTotals sum = MutantTotals.of(rows);
         Map<String, Long> counts = new TreeMap<>();
@@ -93,7 +95,7 @@ record MutantSuiteRun(List<String> only, long from, int seeds, long timeoutNanos
                 counts.put("seeds of " + row.id(), killed.seeds());
             }
         }
-        return MetricMeasurement.of(TestQualityMetric.MUTANTS, root, nanos, counts);
+        return MetricMeasurement.of(TestQualityMetric.MUTANTS, command, root, nanos, counts);
     }
 
     private static void printProgress(MutantResult row) {

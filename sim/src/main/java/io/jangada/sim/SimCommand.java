@@ -254,7 +254,8 @@ final class SimCommand implements Callable<Integer> {
         if (mutating) {
             int each = (int) Math.min(Integer.MAX_VALUE, seeds == null ? MUTANT_SEEDS : seeds);
             long timeout = minutes == null ? Long.MAX_VALUE : (long) (minutes * 60 * SECOND_NANOS);
-            return new MutantSuiteRun(mutantIds, from, each, timeout, threads).run(write);
+            return new MutantSuiteRun(mutantIds, from, each, timeout, threads, recordedCommand())
+                    .run(write);
         }
         try {
             if (generatorVersion != null) {
@@ -384,12 +385,28 @@ final class SimCommand implements Callable<Integer> {
             Path root = Main.root().toAbsolutePath();
             for (var entry : statistics.metricCounts().entrySet()) {
                 MetricMeasurement.of(
-                                entry.getKey(), root, aggregator.elapsedNanos(), entry.getValue())
+                                entry.getKey(),
+                                recordedCommand(),
+                                root,
+                                aggregator.elapsedNanos(),
+                                entry.getValue())
                         .write(root, entry.getKey());
             }
             print("wrote " + ScoreboardPage.FILE);
         }
         return exit;
+    }
+
+    /** Returns the command that repeats a {@code --write} run with the same seeds. */
+    String recordedCommand() {
+        return "./jangada sim"
+                + (mutants ? " --mutants" : "")
+                + (seeds == null ? "" : " --seeds " + seeds)
+                + (from == 1 ? "" : " --from " + from)
+                + (Family.of(family) == Family.MIX ? "" : " --family " + family)
+                + (longer ? " --long" : "")
+                + (minutes == null ? "" : " --minutes " + minutes)
+                + " --write";
     }
 
     private SeedCheckpoint checkpoint(long last) throws IOException {

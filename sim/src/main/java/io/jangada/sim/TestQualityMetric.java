@@ -4,10 +4,7 @@ import static io.jangada.sim.storage.ScoreboardRow.format;
 
 import java.util.Map;
 
-/**
- * A metric on the scoreboard page that shows how thorough the tests are, with the command that
- * measures it.
- */
+/** A metric on the scoreboard page that shows how thorough the tests are. */
 enum TestQualityMetric {
     MUTANTS("mutants", "Mutants killed in the last recorded run"),
     PROBES("marks", "Coverage probes reached"),
@@ -31,11 +28,6 @@ enum TestQualityMetric {
     /** Returns the label that precedes the colon on the page. */
     String label() {
         return label;
-    }
-
-    /** Returns the command that measures and publishes the metric. */
-    String command() {
-        return "./jangada sim " + (this == MUTANTS ? "--mutants" : "--seeds 1000") + " --write";
     }
 
     /** Formats the value that follows the colon on the page. */

@@ -7,6 +7,10 @@ import io.jangada.sim.storage.ScoreboardRow;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import picocli.CommandLine;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,7 +63,10 @@ final class ScoreboardTest {
             if (Files.exists(file)) {
                 MetricMeasurement measurement = MetricMeasurement.read(file);
                 assertThat(measurement.what()).isEqualTo(metric.label());
-                assertThat(measurement.command()).isEqualTo(metric.command());
+                String mode = metric == TestQualityMetric.MUTANTS ? "--mutants" : "--seeds";
+                assertThat(measurement.command())
+                        .startsWith("./jangada sim " + mode)
+                        .endsWith(" --write");
                 assertThat(measurement.commit()).matches("[0-9a-f]{40}");
                 assertThat(measurement.date()).matches("20[0-9]{2}-[0-9]{2}-[0-9]{2}");
                 figures = metric.summary(measurement.counts());
@@ -117,6 +124,20 @@ final class ScoreboardTest {
                 .isEqualTo(measurement);
         assertThatThrownBy(() -> new ScoreboardPage("nothing").figures(TestQualityMetric.MUTANTS))
                 .hasMessageContaining("has no line for Mutants");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--mutants --write",
+                "--seeds 1000 --write",
+                "--seeds 1000 --from 9001 --write",
+                "--seeds 2000 --family power --long --minutes 1.5 --write"
+            })
+    void recordedCommandSelectsTheSameSeeds(String options) {
+        SimCommand command = CommandLine.populateCommand(new SimCommand(), options.split(" ", -1));
+
+        assertThat(command.recordedCommand()).isEqualTo("./jangada sim " + options);
     }
 
     @Test
