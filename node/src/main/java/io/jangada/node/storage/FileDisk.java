@@ -173,11 +173,12 @@ public final class FileDisk implements Disk {
     public void create(String file, long bytes) throws IOException {
         closeChannel(file);
         requireFreeSpace(file, bytes);
-        UninterruptibleFile channel =
-                UninterruptibleFile.open(directory.resolve(file), CREATE_OR_REPLACE, attributes);
-        channels.put(file, channel);
         ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(bytes, ZERO_BUFFER_BYTES));
         try {
+            UninterruptibleFile channel =
+                    UninterruptibleFile.open(
+                            directory.resolve(file), CREATE_OR_REPLACE, attributes);
+            channels.put(file, channel);
             for (long position = 0; position < bytes; position += zeros.limit()) {
                 if (position > 0 && position % ZERO_BYTES_PER_FSYNC == 0) {
                     channel.force(false);
