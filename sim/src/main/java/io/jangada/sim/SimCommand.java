@@ -397,7 +397,7 @@ final class SimCommand implements Callable<Integer> {
         return exit;
     }
 
-    /** Returns the command that repeats a {@code --write} run with the same seeds. */
+    /** Returns this {@code --write} command with the options that choose its runs. */
     String recordedCommand() {
         return "./jangada sim"
                 + (mutants ? " --mutants" : "")

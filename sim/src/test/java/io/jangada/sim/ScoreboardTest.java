@@ -134,7 +134,7 @@ final class ScoreboardTest {
                 "--seeds 1000 --from 9001 --write",
                 "--seeds 2000 --family power --long --minutes 1.5 --write"
             })
-    void recordedCommandSelectsTheSameSeeds(String options) {
+    void recordedCommandKeepsTheOptions(String options) {
         SimCommand command = CommandLine.populateCommand(new SimCommand(), options.split(" ", -1));
 
         assertThat(command.recordedCommand()).isEqualTo("./jangada sim " + options);
