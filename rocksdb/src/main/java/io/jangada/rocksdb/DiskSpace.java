@@ -38,6 +38,8 @@ final class DiskSpace {
 
     private volatile boolean full;
 
+    private boolean refusalLogged;
+
     DiskSpace(Path root, long writeBufferBytes, LongSupplier usableBytes) {
         this.root = root;
         this.headroomBytes = writeBufferBytes + MARGIN_BYTES;
@@ -75,6 +77,26 @@ final class DiskSpace {
             createReserve();
         }
         return usable;
+    }
+
+    /** Logs the start of a shortage that {@link #measure} may not see, such as one of inodes. */
+    synchronized void onWriteRefused(Exception error) {
+        if (!refusalLogged) {
+            refusalLogged = true;
+            LOG.log(
+                    Level.WARNING,
+                    "the disk is full: the store cannot write: "
+                            + error.getMessage()
+                            + "; writes are refused until there is room: check the free space and"
+                            + " the free inodes");
+        }
+    }
+
+    synchronized void onWriteAccepted() {
+        if (refusalLogged) {
+            refusalLogged = false;
+            LOG.log(Level.INFO, "the store can write again in " + root);
+        }
     }
 
     /**

@@ -120,9 +120,11 @@ final class RocksDbEngine implements StorageEngine {
                 WriteOptions options = new WriteOptions()) {
             database.db.write(options.setDisableWAL(true).setNoSlowdown(true), nothing);
             diskFull = false;
+            space.onWriteAccepted();
         } catch (RocksDBException error) {
             if (RocksDbErrors.isDiskFull(error)) {
                 diskFull = true;
+                space.onWriteRefused(error);
                 return;
             }
             diskFull = false;

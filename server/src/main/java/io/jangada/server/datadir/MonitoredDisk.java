@@ -79,8 +79,8 @@ final class MonitoredDisk implements Disk {
             if (refusedBytes.getAndAccumulate(Math.max(1, bytes), Math::max) == 0) {
                 LOG.log(
                         Level.WARNING,
-                        "the disk is full: {0}; alarm NOSPACE is raised and writes are refused"
-                                + " until there is room: free space on the disk, or enlarge it",
+                        "the disk is full: {0}; writes are refused with alarm NOSPACE once the"
+                                + " log cannot grow: free space on the disk, or enlarge it",
                         refused.getMessage());
             }
             throw refused;
@@ -88,7 +88,7 @@ final class MonitoredDisk implements Disk {
         // The small files of a snapshot may fit while the next segment still does not.
         long needed = refusedBytes.get();
         if (needed > 0 && bytes >= needed && refusedBytes.compareAndSet(needed, 0)) {
-            LOG.log(Level.INFO, "the disk has room again, so its NOSPACE alarm is cleared");
+            LOG.log(Level.INFO, "the disk has room again for the log and its snapshots");
         }
     }
 

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.KeyValue;
+import io.jangada.client.Operation;
+import io.jangada.client.Range;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.server.it.support.DiskTempDirFactory;
@@ -151,6 +153,53 @@ final class FullDiskIT {
                 Files.delete(ballast);
                 Await.until("written again", () -> tryPut(root, 1));
             }
+        }
+    }
+
+    @Test
+    void logsAndSurvivesTheLackOfInodes() throws IOException {
+        unmount();
+        assertThat(
+                        run(
+                                "mount",
+                                "-t",
+                                "tmpfs",
+                                "-o",
+                                "size=1g,nr_inodes=300",
+                                "tmpfs",
+                                mounted.toString()))
+                .isZero();
+        List<Integer> ports = FreePorts.free(2);
+        List<String> endpoints = List.of("127.0.0.1:" + ports.getFirst());
+        try (TestProcess member = TestProcess.start(folder.resolve("log"), command(ports));
+                Client client = Client.builder().endpoints(endpoints).build()) {
+            Await.until("it serves", () -> tryPut(client, 0));
+            Await.until("two segments are preallocated", () -> freeBytes() < 832L * MIB);
+            assertThatThrownBy(() -> createFiles(300)).hasMessageContaining("No space left");
+            int written = 1;
+            while (tryPut(client, written)) {
+                written++;
+                assertThat(written).as("the member needs a new file").isLessThan(200);
+            }
+            member.awaitLine("the disk is full: the store cannot write");
+            // A linearizable read would wait for a committed put that the store cannot apply.
+            assertThat(client.get(Operation.Get.of(Range.key("key0")).asSerializable()).kvs())
+                    .map(KeyValue::text)
+                    .containsExactly(value(0));
+
+            assertThat(run("mount", "-o", "remount,nr_inodes=1000", mounted.toString())).isZero();
+            Await.until("written again", () -> tryPut(client, 0));
+            member.awaitLine("the store can write again");
+            assertThat(member.log()).containsOnlyOnce("the store cannot write");
+            for (int i = 0; i < written; i++) {
+                assertThat(client.get("key" + i).map(KeyValue::text)).hasValue(value(i));
+            }
+        }
+    }
+
+    private void createFiles(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            Files.createFile(mounted.resolve("ballast" + i));
         }
     }
 

@@ -20,7 +20,7 @@ import java.util.List;
 
 /**
  * A member survives {@link Disk.NoSpace} while it writes a new file, and stops on any other error.
- * So both real disks must tell the two apart, whichever system call fails.
+ * So both real disks must tell the two apart, from the open to the fsync.
  */
 final class NoSpaceErrorIT {
     private static final String FILE = "file";
