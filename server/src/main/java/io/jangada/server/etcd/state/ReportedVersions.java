@@ -6,7 +6,7 @@ package io.jangada.server.etcd.state;
  */
 public final class ReportedVersions {
     /** The version of Jangada itself. The other constants are etcd versions. */
-    public static final String JANGADA = "0.6.0";
+    public static final String JANGADA = "0.7.0";
 
     public static final String SERVER = "3.6.5";
     public static final String CLUSTER = "3.6.0";
