@@ -3,6 +3,8 @@ package io.jangada.rules;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
+import japicmp.cmp.JarArchiveComparatorOptions.ClassPathMode;
+import japicmp.filter.ClassFilter;
 import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
@@ -13,10 +15,15 @@ import java.io.IOException;
 import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
+import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.reflect.AccessFlag;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -35,25 +42,62 @@ final class ApiComparison {
      */
     static List<String> breaks(Path released, Path current, Predicate<String> promised)
             throws IOException {
-        JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
-        options.setAccessModifier(AccessModifier.PROTECTED);
-        List<JApiClass> types =
-                new JarArchiveComparator(options)
-                        .compare(
-                                new JApiCmpArchive(released.toFile(), "released"),
-                                new JApiCmpArchive(current.toFile(), "current"));
-        List<String> found = new ArrayList<>();
         try (ZipFile before = new ZipFile(released.toFile());
                 ZipFile after = new ZipFile(current.toFile())) {
-            for (JApiClass type : types) {
-                String name = type.getFullyQualifiedName();
-                if (isAccessible(before, name) && promised.test(name)) {
-                    found.addAll(incompatibilities(type));
-                    found.addAll(closedSetChanges(before, after, name));
+            // japicmp takes milliseconds for a type, so it gets only those that may have a break.
+            Set<String> candidates = new HashSet<>();
+            for (ZipEntry entry : Collections.list(before.entries())) {
+                String name = entry.getName().replace(".class", "").replace('/', '.');
+                if (promised.test(name)
+                        && isAccessible(before, name)
+                        && hasChanged(before, after, name)) {
+                    candidates.add(name);
                 }
             }
+            List<String> found = new ArrayList<>();
+            for (JApiClass type : compare(released, current, candidates)) {
+                found.addAll(incompatibilities(type));
+                found.addAll(closedSetChanges(before, after, type.getFullyQualifiedName()));
+            }
+            return found;
         }
-        return found;
+    }
+
+    private static List<JApiClass> compare(Path released, Path current, Set<String> types) {
+        JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
+        options.setAccessModifier(AccessModifier.PROTECTED);
+        options.getFilters()
+                .getExcludes()
+                .add((ClassFilter) type -> !types.contains(type.getName()));
+        // The supertypes that the filter drops are loaded from these.
+        options.setClassPathMode(ClassPathMode.TWO_SEPARATE_CLASSPATHS);
+        options.setOldClassPath(List.of(released.toString()));
+        options.setNewClassPath(List.of(current.toString()));
+        return new JarArchiveComparator(options)
+                .compare(
+                        new JApiCmpArchive(released.toFile(), "released"),
+                        new JApiCmpArchive(current.toFile(), "current"));
+    }
+
+    /** Whether the signatures of a type, or of one of its supertypes, differ. */
+    private static boolean hasChanged(ZipFile before, ZipFile after, String name)
+            throws IOException {
+        if (before.getEntry(path(name)) == null) {
+            return false; // The type belongs to the JDK or to a library.
+        }
+        if (after.getEntry(path(name)) == null
+                || !Arrays.equals(read(before, name), read(after, name))) {
+            return true;
+        }
+        ClassModel type = parse(before, name);
+        List<ClassEntry> supertypes = new ArrayList<>(type.interfaces());
+        type.superclass().ifPresent(supertypes::add);
+        for (ClassEntry supertype : supertypes) {
+            if (hasChanged(before, after, supertype.asInternalName())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** A public type that is nested in a package-private one is out of a program's reach. */
@@ -127,8 +171,11 @@ final class ApiComparison {
     }
 
     private static ClassModel parse(ZipFile jar, String name) throws IOException {
-        ZipEntry entry = jar.getEntry(path(name));
-        return ClassFile.of().parse(jar.getInputStream(entry).readAllBytes());
+        return ClassFile.of().parse(read(jar, name));
+    }
+
+    private static byte[] read(ZipFile jar, String name) throws IOException {
+        return jar.getInputStream(jar.getEntry(path(name))).readAllBytes();
     }
 
     private static String path(String name) {

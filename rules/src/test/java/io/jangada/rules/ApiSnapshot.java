@@ -34,6 +34,7 @@ final class ApiSnapshot {
                     "client",
                     "embedded",
                     "micrometer",
+                    "spring",
                     "rocksdb");
 
     private static final ClassTransform SIGNATURES_ONLY =

@@ -2,6 +2,7 @@ package io.jangada.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,9 @@ import java.util.spi.ToolProvider;
 final class ReleasedApiTest {
     private static final Pattern INTERNAL = Pattern.compile("\\.(internal|cli)\\.");
 
+    /** The packages of the simulator. Its trace formatter was in "words" up to 0.5.0. */
+    private static final Pattern SIMULATOR = Pattern.compile("io\\.jangada\\.(sim|trace|words)\\.");
+
     /** What a program needs to run its own state machine in the simulator. */
     private static final Pattern SIMULATOR_API =
             Pattern.compile(
@@ -26,32 +30,36 @@ final class ReleasedApiTest {
                             + "|seed\\.(Draw|Family|Scene)|check\\.Violation|chance\\.Choice"
                             + "|disk\\.SimDisk|testkit\\.\\w+)(\\$.*)?");
 
+    private static Path current;
+
     @TempDir private Path folder;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"0.4.0", "0.5.0"})
-    void keepsThePublicApiOfTheRelease(String release) throws IOException {
-        Path current =
+    @BeforeAll
+    static void snapshotTheCurrentApi(@TempDir Path shared) throws IOException {
+        current =
                 ApiSnapshot.write(
                         ApiSnapshot.classFolders(ProjectModule.root()),
-                        folder.resolve("current.jar"));
+                        shared.resolve("current.jar"));
+    }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0"})
+    void keepsThePublicApiOfTheRelease(String release) throws IOException {
         List<String> breaks =
                 ApiComparison.breaks(snapshotOf(release), current, ReleasedApiTest::isPromised);
 
         assertThat(breaks).isEmpty();
     }
 
-    /** The {@link ApiSnapshot} of 0.4.0 is of commit fb7e8d82, and that of 0.5.0 of 7651c052. */
+    /** The snapshots are of the commits fb7e8d82 (0.4.0), 7651c052 (0.5.0) and aa6ff550 (0.6.0). */
     private static Path snapshotOf(String release) {
         return ProjectModule.root().resolve("rules/src/test/resources/api-" + release + ".jar");
     }
 
     private static boolean isPromised(String type) {
-        // The releases have the trace formatter of the simulator in io.jangada.words.
-        boolean simulator =
-                type.startsWith("io.jangada.sim.") || type.startsWith("io.jangada.words.");
-        return simulator ? SIMULATOR_API.matcher(type).matches() : !INTERNAL.matcher(type).find();
+        return SIMULATOR.matcher(type).lookingAt()
+                ? SIMULATOR_API.matcher(type).matches()
+                : !INTERNAL.matcher(type).find();
     }
 
     @Test
@@ -59,7 +67,7 @@ final class ReleasedApiTest {
         Path unrelated = snapshot("unrelated", "class A {}");
 
         String breaks =
-                ApiComparison.breaks(snapshotOf("0.5.0"), unrelated, ReleasedApiTest::isPromised)
+                ApiComparison.breaks(snapshotOf("0.6.0"), unrelated, ReleasedApiTest::isPromised)
                         .toString();
 
         assertThat(ApiSnapshot.LIBRARY_MODULES)
@@ -78,6 +86,7 @@ final class ReleasedApiTest {
                     class A { public A(int x) {} } | class A { public A(long x) {} } | CONSTRUCTOR_REMOVED
                     class A { protected A(int x) {} } | class A { A(int x) {} } | A.<init>
                     class A { public int size; } | class A { public long size; } | FIELD_TYPE_CHANGED
+                    class A extends B {} class B implements Cloneable {} | class A extends B {} class B {} | INTERFACE_REMOVED
                     class A {} | final class A {} | CLASS_NOW_NOT_EXTENDABLE
                     class A { public void run() {} } | class A { public void run() throws Exception {} } | THROWS_CHECKED
                     interface A {} | interface A { void run(); } | METHOD_ADDED_TO_INTERFACE
