@@ -16,7 +16,8 @@ import java.util.List;
  */
 public enum PreviousRelease {
     V0_4_0("0.4.0", "fb7e8d82a4036cdaa0525f030342b286383110da"),
-    V0_5_0("0.5.0", "7651c052f323c4c9904d56a79e63e76ce2f1923a");
+    V0_5_0("0.5.0", "7651c052f323c4c9904d56a79e63e76ce2f1923a"),
+    V0_6_0("0.6.0", "aa6ff5507c7059882deef6984a14a6ffcc79ab3b");
 
     /** With a version appended, names a built checkout to use instead of building one. */
     private static final String PROPERTY = "jangada.release.";
@@ -32,6 +33,10 @@ public enum PreviousRelease {
         this.version = version;
         this.commit = commit;
         this.jar = "server-" + version + ".jar";
+    }
+
+    public String version() {
+        return version;
     }
 
     /** Returns the directory with the server's jar and {@code lib}, and builds them if needed. */

@@ -2,6 +2,7 @@ package io.jangada.server.it.upgrade;
 
 import static io.jangada.server.it.support.PreviousRelease.V0_4_0;
 import static io.jangada.server.it.support.PreviousRelease.V0_5_0;
+import static io.jangada.server.it.support.PreviousRelease.V0_6_0;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,7 +33,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Upgrades three members of each real earlier release one at a time, under load. One goes back. */
+/**
+ * Upgrades three members of each real earlier release one at a time, under load. One goes back.
+ * Each release costs a build, so all but the last are slow tests.
+ */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("long")
 final class RollingUpgradeIT {
@@ -54,6 +58,7 @@ final class RollingUpgradeIT {
      * then refused.
      */
     @Test
+    @Tag("slow")
     void upgradesFrom040AndGoesBackUntilTheVersionRises() throws Throwable {
         runUnderLoad(
                 V0_4_0,
@@ -67,15 +72,36 @@ final class RollingUpgradeIT {
     }
 
     @Test
+    void upgradesFrom060AndGoesBack() throws Throwable {
+        upgradeAndGoBack(V0_6_0);
+    }
+
+    @Test
+    void newMemberImportsASnapshotOf060() throws Throwable {
+        importASnapshotOf(V0_6_0);
+    }
+
+    @Test
+    @Tag("slow")
     void upgradesFrom050AndGoesBack() throws Throwable {
+        upgradeAndGoBack(V0_5_0);
+    }
+
+    @Test
+    @Tag("slow")
+    void newMemberImportsASnapshotOf050() throws Throwable {
+        importASnapshotOf(V0_5_0);
+    }
+
+    private void upgradeAndGoBack(PreviousRelease previous) throws Throwable {
         runUnderLoad(
-                V0_5_0,
+                previous,
                 workload -> {
                     awaitStoresOnDisk();
-                    mixReleases(V0_5_0, workload);
+                    mixReleases(previous, workload);
                     stop(2);
                     startNew(2);
-                    goBackTo(V0_5_0, workload);
+                    goBackTo(previous, workload);
                     stop(1);
                     startNew(1);
                     assertClusterVersion(2);
@@ -85,10 +111,9 @@ final class RollingUpgradeIT {
     }
 
     /** Only a member with an empty log imports a snapshot, so no upgraded member does. */
-    @Test
-    void newMemberImportsASnapshotOf050() throws Throwable {
+    private void importASnapshotOf(PreviousRelease previous) throws Throwable {
         runUnderLoad(
-                V0_5_0,
+                previous,
                 workload -> {
                     awaitStoresOnDisk();
                     workload.sendOtherCommands(0);
@@ -148,7 +173,8 @@ final class RollingUpgradeIT {
         startNew(0);
         assertThat(metric(0, "jangada_snapshots_restored_total")).isPositive();
         assertThat(status(0).jangadaVersion()).isEqualTo(ReportedVersions.JANGADA);
-        assertThat(status(1).jangadaVersion()).isEqualTo(previous == V0_4_0 ? "" : "0.5.0");
+        assertThat(status(1).jangadaVersion())
+                .isEqualTo(previous == V0_4_0 ? "" : previous.version());
         moveLeaderTo(1);
         workload.sendOtherCommands(0);
         workload.assertSameHashes();
