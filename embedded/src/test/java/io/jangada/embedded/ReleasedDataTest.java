@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.node.StateMachine;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
+import io.jangada.testing.Fixtures;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -13,7 +14,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.spi.ToolProvider;
 
 /**
  * Reads back the directories and backups that 0.5.0 (7651c052) wrote for a {@link Counter} and a
@@ -21,12 +21,9 @@ import java.util.spi.ToolProvider;
  * was killed. The {@link Counter} added the 1 in a session.
  */
 final class ReleasedDataTest extends ClusterTestBase {
-    private static final String FIXTURE = "src/test/resources/embedded-0.5.0.zip";
-
     @BeforeEach
-    void unpack() {
-        ToolProvider jar = ToolProvider.findFirst("jar").orElseThrow();
-        assertThat(jar.run(System.out, System.err, "-xf", FIXTURE, "-C", root.toString())).isZero();
+    void unpack() throws IOException {
+        Fixtures.unpack("embedded-0.5.0.zip", root);
     }
 
     @ParameterizedTest

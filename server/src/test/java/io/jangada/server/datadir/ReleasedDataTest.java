@@ -12,46 +12,31 @@ import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Fixtures;
 import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
- * Reads back the data directories and backups that 0.4.0 (fb7e8d82) and 0.5.0 (7651c052) wrote, all
- * with the same content. A directory's snapshot or store holds the users, lease 17 and the history
- * up to a compaction at revision 3. Lease 18, the last puts and the command that enables
- * authentication are only in its log.
+ * Reads back the data directories and backups that 0.4.0 (fb7e8d82), 0.5.0 (7651c052) and 0.6.0
+ * (aa6ff550) wrote, all with the same content. A directory's snapshot or store holds the users,
+ * lease 17 and the history up to a compaction at revision 3. Lease 18, the last puts and the
+ * command that enables authentication are only in its log.
  */
 final class ReleasedDataTest {
     @TempDir private Path folder;
     private final String peerUrl = "http://127.0.0.1:" + FreePorts.free();
 
-    private void unpack(String release) throws IOException {
-        Path fixture = Path.of("src/test/resources/server-" + release + ".zip");
-        try (FileSystem zip = FileSystems.newFileSystem(fixture);
-                Stream<Path> entries = Files.walk(zip.getPath(""))) {
-            for (Path entry : entries.skip(1).toList()) {
-                Files.copy(entry, folder.resolve(entry.toString()));
-            }
-        }
-    }
-
     @Test
     void opensADirectoryOfVersion1() throws Exception {
-        unpack("0.4.0");
+        Fixtures.unpack("server-0.4.0.zip", folder);
         assertThat(folder.resolve("a/member")).isDirectoryContaining("glob:**/snapshot-*");
         assertComplete(folder.resolve("a"), 32, "--max-cluster-version=1");
         assertThat(folder.resolve("a/store")).doesNotExist();
@@ -59,7 +44,7 @@ final class ReleasedDataTest {
 
     @Test
     void movesTheDataDirectorysStoreToDisk() throws Exception {
-        unpack("0.4.0");
+        Fixtures.unpack("server-0.4.0.zip", folder);
         assertComplete(folder.resolve("a"), 32);
         assertThat(folder.resolve("a/store")).isDirectoryContaining("glob:**/engine-*");
         assertComplete(folder.resolve("a"), 33);
@@ -67,9 +52,14 @@ final class ReleasedDataTest {
 
     /** The member of "a" was killed. "unstarted" was restored from a backup and has never run. */
     @ParameterizedTest
-    @ValueSource(strings = {"a", "unstarted"})
-    void opensADirectoryOfVersion2(String name) throws Exception {
-        unpack("0.5.0");
+    @CsvSource({
+        "server-0.5.0.zip, a",
+        "server-0.5.0.zip, unstarted",
+        "server-0.6.0.tar.gz, a",
+        "server-0.6.0.tar.gz, unstarted"
+    })
+    void opensADirectoryOfVersion2(String fixture, String name) throws Exception {
+        Fixtures.unpack(fixture, folder);
         Path data = folder.resolve(name);
 
         assertThat(CommandResult.run("verify", data.toString()).out()).endsWith("sound\n");
@@ -78,22 +68,47 @@ final class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.4.0, backup.db", "0.5.0, backup.db", "0.5.0, backup-etcd.db"})
-    void restoresTheBackup(String release, String file) throws Exception {
-        unpack(release);
-        Path data = folder.resolve("restored");
-        CommandResult result =
-                CommandResult.run(
-                        "snapshot",
-                        "restore",
-                        folder.resolve(file).toString(),
-                        "--name=a",
-                        "--data-dir=" + data,
-                        "--initial-advertise-peer-urls=" + peerUrl,
-                        "--initial-cluster=a=" + peerUrl);
+    @CsvSource({
+        "server-0.4.0.zip, backup.db",
+        "server-0.5.0.zip, backup.db",
+        "server-0.5.0.zip, backup-etcd.db",
+        "server-0.6.0.tar.gz, backup.db",
+        "server-0.6.0.tar.gz, backup-etcd.db"
+    })
+    void restoresTheBackup(String fixture, String file) throws Exception {
+        Fixtures.unpack(fixture, folder);
 
-        assertThat(result.out()).startsWith("Restored 23 keys at revision 31");
-        assertComplete(data, 32);
+        assertThat(restore("restored", folder.resolve(file).toString()))
+                .startsWith("Restored 23 keys at revision 31");
+        assertComplete(folder.resolve("restored"), 32);
+    }
+
+    /** Its only full backup is of the empty store, so the restore replays every change. */
+    @Test
+    void restoresTheContinuousBackup() throws Exception {
+        Fixtures.unpack("server-0.6.0.tar.gz", folder);
+        String from = "--from=" + folder.resolve("continuous");
+
+        assertThat(CommandResult.run("backup", "verify", from).exit()).isZero();
+        assertThat(restore("early", from, "--to-revision=7"))
+                .contains("Restored 2 keys at revision 7");
+        assertThat(restore("timed", from, "--to-time=2027-01-02T02:30:15.500Z"))
+                .contains("Restored 8 keys at revision 15");
+        assertThat(restore("newest", from)).contains("Restored 23 keys at revision 31");
+        assertComplete(folder.resolve("newest"), 32);
+    }
+
+    /** Restores into a new directory of this name, and returns what the command printed. */
+    private String restore(String directory, String... source) {
+        List<String> command = new ArrayList<>(List.of("snapshot", "restore"));
+        command.addAll(List.of(source));
+        command.addAll(
+                List.of(
+                        "--name=a",
+                        "--data-dir=" + folder.resolve(directory),
+                        "--initial-advertise-peer-urls=" + peerUrl,
+                        "--initial-cluster=a=" + peerUrl));
+        return CommandResult.run(command.toArray(String[]::new)).out();
     }
 
     private void assertComplete(Path data, long nextRevision, String... more) throws Exception {
