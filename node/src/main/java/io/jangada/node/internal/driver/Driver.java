@@ -2,6 +2,7 @@ package io.jangada.node.internal.driver;
 
 import io.jangada.node.Chance;
 import io.jangada.node.Config;
+import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Frame;
 import io.jangada.node.Member;
 import io.jangada.node.Part;
@@ -25,7 +26,6 @@ import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.protocol.ProtocolOutput;
 import io.jangada.node.internal.protocol.ProtocolSettings;
-import io.jangada.node.internal.protocol.SoleVoterRule;
 import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.node.internal.queue.DeadlineQueue;
 import io.jangada.node.internal.queue.DriverInbox;
@@ -154,7 +154,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                 new SnapshotCoordinator(
                         new SnapshotContext(
                                 config,
-                                raft,
+                                protocol,
                                 this::step,
                                 journal,
                                 member.snapshotWorker(),
@@ -183,15 +183,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         step(new ProtocolInput.Started(member.journal().recoveredDamage()));
         repairs.publishCounts();
         snapshots.installer().start(start.snapshot(), commitIndex);
-        boolean forced = SoleVoterRule.endsWithForcedConfiguration(start.log(), start.prevTerm());
-        try {
-            if (protocol.mayVote(facts())) { // Else its log may end in an outdated configuration.
-                snapshots.strategy().planRebase(forced);
-            }
-        } catch (MachineMismatchException mismatch) {
-            String what = String.valueOf(mismatch.getMessage());
-            member.inbox().report(new DriverInbox.FatalError(what, mismatch));
-        }
+        snapshots.strategy().start();
         membership.tracker().update(protocol.core(), commitIndex, turnNanos);
     }
 
@@ -471,7 +463,6 @@ public final class Driver<R> implements Part, ProtocolRunner {
                 storable = MembershipChanges.configurationsMatch(append, core.payloads());
             }
             case Message.Forward ignored -> storable = proposals.admitsForward(core.payloads());
-            case Message.AppendRejected rejected -> snapshots.onAppendRejected(from, rejected);
             case Message.HeartbeatReply reply -> membership.versionRaiser().onReceived(from, reply);
             default -> {}
         }
@@ -487,7 +478,6 @@ public final class Driver<R> implements Part, ProtocolRunner {
                 admission,
                 diskFull,
                 leadership.isDiskSlow(),
-                snapshots.strategy().isRebasing(),
                 member.journal().firstSuspectIndex(),
                 snapshots.installer().isStateLost(),
                 leadership.monitor().isBehind(),
@@ -514,6 +504,11 @@ public final class Driver<R> implements Part, ProtocolRunner {
                 case ProtocolOutput.ChangeReviewed(var change, boolean admitted) ->
                         membership.onReviewed(change, admitted);
                 case ProtocolOutput.Promote(var next) -> membership.promote(next);
+                case ProtocolOutput.MachineMismatched(long index, long term, String evidence) -> {
+                    var cause = new MachineMismatchException(new Position(index, term), evidence);
+                    String what = String.valueOf(cause.getMessage());
+                    member.inbox().report(new DriverInbox.FatalError(what, cause));
+                }
                 case ProtocolOutput.Redeliver(var from, var message) -> {
                     Frame frame = new Frame(member.config().group(), message, List.of());
                     member.inbox().receive(from, List.of(frame));

@@ -6,7 +6,6 @@ import io.jangada.node.internal.protocol.admission.Admission;
  * What a member knows about its surroundings when it steps the {@link Protocol}.
  *
  * @param now monotonic nanoseconds, read after the input arrived
- * @param rebasing whether the log is about to be replaced, so that nothing may be appended
  * @param firstSuspectIndex {@link Long#MAX_VALUE} if the log has no suspect entry
  * @param stateLost whether only the position of the state machine's snapshot is known
  * @param applyBehind whether the state machine has been too slow lately
@@ -17,7 +16,6 @@ public record Facts(
         Admission admission,
         boolean diskFull,
         boolean diskSlow,
-        boolean rebasing,
         long firstSuspectIndex,
         boolean stateLost,
         boolean applyBehind,
@@ -31,6 +29,6 @@ public record Facts(
 
     public static Facts healthy(long now, Admission admission, long applied) {
         long all = Long.MAX_VALUE;
-        return new Facts(now, admission, false, false, false, all, false, false, applied, applied);
+        return new Facts(now, admission, false, false, all, false, false, applied, applied);
     }
 }

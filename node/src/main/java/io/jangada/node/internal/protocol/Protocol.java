@@ -18,6 +18,8 @@ import io.jangada.raft.Standing;
 import io.jangada.raft.Start;
 import io.jangada.raft.Status;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 import java.util.function.ToIntFunction;
 
@@ -41,29 +43,32 @@ public final class Protocol {
     private final LogRepairRules repairs;
     private final CopySearch search;
     private final PromotionGate promotions;
+    private final LogRebase rebase;
     private Startup startup = Startup.DONE;
 
-    private Protocol(Raft raft, ProtocolSettings settings) {
+    private Protocol(Raft raft, ProtocolSettings settings, boolean forced) {
         this.raft = raft;
         this.state = new ProtocolState(raft, settings);
         this.leaseGuard = new LeaseReadGuard(settings.core());
         this.repairs = new LogRepairRules(state);
         this.search = new CopySearch(state);
         this.promotions = new PromotionGate(state);
+        this.rebase = new LogRebase(state, forced);
     }
 
     /** Creates a follower from its recovered state. Its timers run from its first step. */
     public static Protocol start(Start start, ProtocolSettings settings) {
+        boolean forced = SoleVoterRule.endsWithForcedConfiguration(start.log(), start.prevTerm());
         if (!settings.shortcuts()) {
             return new Protocol(
                     new Raft(start, settings.core(), settings.timeouts(), settings.probes()),
-                    settings);
+                    settings,
+                    forced);
         }
         Raft raft =
                 Raft.withShortcuts(start, settings.core(), settings.timeouts(), settings.probes());
         raft.disableAutomaticPromotion();
-        Protocol protocol = new Protocol(raft, settings);
-        boolean forced = SoleVoterRule.endsWithForcedConfiguration(start.log(), start.prevTerm());
+        Protocol protocol = new Protocol(raft, settings, forced);
         protocol.startup = forced ? Startup.FORCED : Startup.ORDINARY;
         return protocol;
     }
@@ -112,11 +117,15 @@ public final class Protocol {
                             review, isRepairing() || awaitsApplier() || promotions.holdsChanges());
             case ProtocolInput.SlowdownChanged(int factor) -> state.quiescence.setSlowdown(factor);
             case ProtocolInput.CommitRestored(long index) -> {
-                if (!facts.rebasing() && !state.isBlocked()) {
+                if (!rebase.isPending() && !state.isBlocked()) {
                     state.restoreCommitIndex(index);
                 }
             }
             case ProtocolInput.MachineStored(long index, long term) -> commitStored(index, term);
+            case ProtocolInput.MachineOpened(long index, long term) ->
+                    rebase.onMachineOpened(index, term);
+            case ProtocolInput.RebaseWritten() -> rebase.onCheckpointWritten();
+            case ProtocolInput.SnapshotAvailable() -> state.lostFollowers.offerSnapshot();
             case ProtocolInput.Started(var damaged) -> damaged.forEach(state.damaged::add);
             case ProtocolInput.Repair repair -> onRepairInput(repair);
         }
@@ -169,6 +178,7 @@ public final class Protocol {
     }
 
     private void onCoreMessage(ServerId from, PeerMessage.Plain received) {
+        state.lostFollowers.onReceived(from, received.message());
         Message message = state.readmission.sanitize(state.facts.admission(), received.message());
         if (state.settings.readmits() && state.readmission.revealsLostEntries(from, message)) {
             state.step(new Input.Lost(from));
@@ -293,7 +303,7 @@ public final class Protocol {
     public boolean accepts(Facts facts, PeerMessage message) {
         return state.readmission.allows(facts.admission(), message)
                 && (message instanceof PeerMessage.Progress
-                        || (!facts.rebasing()
+                        || (!rebase.isPending()
                                 && TermValidator.isPlausible(message, raft.durableTerm())));
     }
 
@@ -305,6 +315,21 @@ public final class Protocol {
     /** The applied index that a follower last reported to this leader, or -1. */
     public long reportedIndex(ServerId peer) {
         return state.reports.appliedIndex(peer);
+    }
+
+    /**
+     * The checkpoint that is about to replace the log, so that nothing may be appended; or null.
+     */
+    public @Nullable Snapshot pendingRebase() {
+        return rebase.checkpoint();
+    }
+
+    /**
+     * Whether followers that have lost their state wait for a {@link
+     * ProtocolInput.SnapshotAvailable}.
+     */
+    public boolean hasLostFollowers() {
+        return !state.lostFollowers.isEmpty();
     }
 
     /** Whether a {@link ProtocolInput.RepairPolled} has anything to do. */
@@ -332,7 +357,7 @@ public final class Protocol {
 
     private boolean holdsElectionTimer(Facts facts) {
         return isQuiet()
-                || facts.rebasing()
+                || rebase.isPending()
                 || state.readmission.holdsElectionTimer(facts.admission());
     }
 
@@ -410,7 +435,7 @@ public final class Protocol {
 
     /** Takes over {@code core}. The timers of {@code rules} resume at the first step. */
     public static Protocol decode(Raft core, Bytes rules, ProtocolSettings settings) {
-        Protocol protocol = new Protocol(core, settings);
+        Protocol protocol = new Protocol(core, settings, false);
         protocol.transcribe(new StateCodec(rules));
         return protocol;
     }
@@ -422,5 +447,6 @@ public final class Protocol {
         repairs.transcribe(codec);
         search.transcribe(codec);
         promotions.transcribe(codec);
+        rebase.transcribe(codec);
     }
 }

@@ -21,6 +21,15 @@ public sealed interface ProtocolInput {
     /** The member starts its timers. Recovery has found {@code damaged}. */
     record Started(List<DamagedEntry> damaged) implements ProtocolInput {}
 
+    /** A durable state machine has stored this entry before the start. See {@link LogRebase}. */
+    record MachineOpened(long index, long term) implements ProtocolInput {}
+
+    /** The checkpoint of {@link Protocol#pendingRebase} is durable. */
+    record RebaseWritten() implements ProtocolInput {}
+
+    /** A snapshot has replaced the first entry, and can serve {@link Protocol#hasLostFollowers}. */
+    record SnapshotAvailable() implements ProtocolInput {}
+
     /** Precedes a batch of events. With {@code tick}, the core's timers fire if they are due. */
     record TurnStarted(boolean tick) implements ProtocolInput {}
 

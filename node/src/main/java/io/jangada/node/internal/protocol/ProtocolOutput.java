@@ -36,6 +36,9 @@ public sealed interface ProtocolOutput {
     /** Request the change to {@code next}, which promotes a learner. */
     record Promote(Members next) implements ProtocolOutput {}
 
+    /** Stop the member, because its state machine cannot have stored this entry from this log. */
+    record MachineMismatched(long index, long term, String evidence) implements ProtocolOutput {}
+
     /** An effect in the repair of the log or the state. */
     sealed interface Repair extends ProtocolOutput {}
 

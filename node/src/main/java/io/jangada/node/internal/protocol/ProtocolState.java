@@ -32,6 +32,7 @@ final class ProtocolState {
     final ReadmissionGate readmission;
     final CampaignGate campaigns;
     final FollowerReports reports;
+    final LostFollowers lostFollowers;
     final LeadershipTransfers transfers;
     final HandOverPolicy handOvers;
     final RepairTurns turns;
@@ -55,6 +56,7 @@ final class ProtocolState {
         this.readmission = new ReadmissionGate(raft);
         this.campaigns = new CampaignGate(timeoutNanos, timers);
         this.reports = new FollowerReports(this);
+        this.lostFollowers = new LostFollowers(this);
         this.transfers = new LeadershipTransfers(this);
         this.handOvers = new HandOverPolicy(this);
         this.turns = new RepairTurns(this);
@@ -118,6 +120,7 @@ final class ProtocolState {
             case Output.Changed changed -> {
                 quiescence.onLeaderChanged();
                 reports.onLeaderChanged();
+                lostFollowers.onLeaderChanged();
                 failover.reset();
                 if (changed.leader() != null) {
                     campaigns.onLeaderKnown();
@@ -228,6 +231,7 @@ final class ProtocolState {
         readmission.transcribe(codec);
         campaigns.transcribe(codec);
         reports.transcribe(codec);
+        lostFollowers.transcribe(codec);
         transfers.transcribe(codec);
         handOvers.transcribe(codec);
         turns.transcribe(codec);

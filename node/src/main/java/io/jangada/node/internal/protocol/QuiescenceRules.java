@@ -117,6 +117,7 @@ final class QuiescenceRules {
             default ->
                     input instanceof ProtocolInput.ConnectionAccepted
                             || input instanceof ProtocolInput.LeaseRead
+                            || input instanceof ProtocolInput.RebaseWritten
                             || input instanceof ProtocolInput.Transfer
                             || input instanceof ProtocolInput.ChangeSubmitted
                             || input instanceof ProtocolInput.Repair;

@@ -14,14 +14,14 @@ import io.jangada.raft.Status;
  * itself leads until that entry is committed, and may hold a lease that this member granted before
  * it restarted (Raft thesis §4.2.2, §6.4.1).
  */
-public final class SoleVoterRule {
+final class SoleVoterRule {
     private SoleVoterRule() {}
 
     /**
      * Whether a new cluster was forced and has not run yet. Its configuration is the first entry of
      * a term, which otherwise is a leader's no-op.
      */
-    public static boolean endsWithForcedConfiguration(Entries log, long prevTerm) {
+    static boolean endsWithForcedConfiguration(Entries log, long prevTerm) {
         long last = log.last();
         return log.configurations().containsKey(last)
                 && log.term(last) > (last == log.first() ? prevTerm : log.term(last - 1));

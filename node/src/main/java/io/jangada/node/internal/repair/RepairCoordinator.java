@@ -144,7 +144,7 @@ public final class RepairCoordinator {
 
     /** Called at the end of each turn. */
     public void update(long now) {
-        if (!snapshots.strategy().isRebasing()) {
+        if (runner.protocol().pendingRebase() == null) {
             if (lostSnapshot != null) {
                 continueWithoutState(lostSnapshot);
             }

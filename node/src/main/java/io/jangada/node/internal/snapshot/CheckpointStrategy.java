@@ -9,7 +9,6 @@ import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
-import io.jangada.raft.Input;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
@@ -17,33 +16,20 @@ import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
-import java.lang.System.Logger.Level;
-
 /**
  * For a durable state machine: a checkpoint of the member's own state compacts the log, and peers
  * get an export that is captured for them; see {@link SnapshotTransfers}.
  */
 final class CheckpointStrategy implements SnapshotStrategy {
-    private static final System.Logger LOG = System.getLogger(SnapshotCoordinator.class.getName());
-
-    private sealed interface Phase {}
-
-    /** The machine is ahead of the log, which {@code checkpoint} has yet to replace. */
-    private record Rebasing(Snapshot checkpoint) implements Phase {}
-
-    private record Running() implements Phase {}
-
     private final SnapshotContext context;
     private final Checkpointer checkpointer;
     private final DurableMachineAdapter<?> machine;
     private final SnapshotSaver saver;
-    private final LostFollowers lostFollowers;
     private final SnapshotTransfers transfers;
 
     /** Serves a machine that has not moved its state to disk yet. */
     private final FullSnapshotStrategy whileInMemory;
 
-    private Phase phase = new Running();
     private boolean capturingCheckpoint;
     private long checkpointNotBeforeNanos;
 
@@ -56,28 +42,15 @@ final class CheckpointStrategy implements SnapshotStrategy {
         this.checkpointer = checkpointer;
         this.machine = checkpointer.adapter();
         this.saver = whileInMemory.saver();
-        this.lostFollowers = whileInMemory.lostFollowers();
         this.transfers = new SnapshotTransfers(context, checkpointer, now);
         this.whileInMemory = whileInMemory;
         this.checkpointNotBeforeNanos = now;
     }
 
     @Override
-    public void planRebase(boolean forced) {
-        Snapshot rebase = LogRebase.plan(machine.stored(), context.raft(), forced);
-        if (rebase != null) {
-            phase = new Rebasing(rebase);
-            context.log().log(
-                    LOG,
-                    Level.WARNING,
-                    "the state machine has entries up to index %d that the log lacks; the member keeps them, continues after index %d, and ends all client sessions"
-                            .formatted(machine.stored().index(), rebase.lastIncludedIndex()));
-        }
-    }
-
-    @Override
-    public boolean isRebasing() {
-        return phase instanceof Rebasing;
+    public void start() {
+        Position stored = machine.stored();
+        context.step(new ProtocolInput.MachineOpened(stored.index(), stored.term()));
     }
 
     @Override
@@ -87,7 +60,8 @@ final class CheckpointStrategy implements SnapshotStrategy {
 
     @Override
     public void tick(long now) {
-        if (phase instanceof Rebasing(Snapshot at)) {
+        Snapshot at = context.protocol().pendingRebase();
+        if (at != null) {
             if (claimCheckpoint(now)) {
                 context.applier()
                         .rebase(
@@ -96,11 +70,11 @@ final class CheckpointStrategy implements SnapshotStrategy {
             }
         } else if (machine.isDurable()) {
             transfers.tick(now);
-            boolean followerWaits = transfers.isCapturing() || !lostFollowers.isEmpty();
+            boolean followerWaits =
+                    transfers.isCapturing() || context.protocol().hasLostFollowers();
             if (followerWaits) {
                 Position stored = machine.stored();
-                context.protocol()
-                        .accept(new ProtocolInput.MachineStored(stored.index(), stored.term()));
+                context.step(new ProtocolInput.MachineStored(stored.index(), stored.term()));
             }
             saver.writeIfDurable();
             requestCheckpointIfNeeded(now);
@@ -119,10 +93,11 @@ final class CheckpointStrategy implements SnapshotStrategy {
     private void requestCheckpointIfNeeded(long now) {
         Status status = context.raft().status();
         if (status.snapshotIndex() > 0) {
-            lostFollowers.offerSnapshot();
+            whileInMemory.offerSnapshot().run();
         }
         long full = context.worker().newestFullIndex();
-        boolean needed = !lostFollowers.isEmpty() || (full > 0 && full <= status.lastApplied());
+        boolean needed =
+                context.protocol().hasLostFollowers() || (full > 0 && full <= status.lastApplied());
         if (needed && claimCheckpoint(now)) {
             context.applier().requestSnapshot();
         }
@@ -143,9 +118,11 @@ final class CheckpointStrategy implements SnapshotStrategy {
             case DriverInbox.CheckpointCaptured(long index, Image image) -> {
                 saver.requests().onCaptured();
                 capturingCheckpoint = false;
-                switch (phase) {
-                    case Rebasing(Snapshot checkpoint) -> saver.write(checkpoint, image, true);
-                    case Running() -> saver.defer(index, image, true, now);
+                Snapshot rebase = context.protocol().pendingRebase();
+                if (rebase != null) {
+                    saver.write(rebase, image, true);
+                } else {
+                    saver.defer(index, image, true, now);
                 }
             }
             case DriverInbox.ExportCaptured captured -> transfers.onCaptured(captured, now);
@@ -157,10 +134,6 @@ final class CheckpointStrategy implements SnapshotStrategy {
     @Override
     public void onWritten(long index) {
         machine.onCheckpointWritten(index);
-        if (phase instanceof Rebasing(Snapshot checkpoint)) {
-            context.step(new Input.SnapshotReceived(checkpoint));
-            phase = new Running();
-        }
     }
 
     @Override

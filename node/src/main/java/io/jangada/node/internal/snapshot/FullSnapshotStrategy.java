@@ -1,15 +1,19 @@
 package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.internal.protocol.ExportStatus;
+import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
 import io.jangada.raft.Raft;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
-import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 
-/** For a state machine in memory: the snapshot that compacts the log also serves the peers. */
-record FullSnapshotStrategy(Raft raft, SnapshotSaver saver, LostFollowers lostFollowers)
+/**
+ * For a state machine in memory: the snapshot that compacts the log also serves the peers.
+ *
+ * @param offerSnapshot offers the newest snapshot to the followers that have lost their state
+ */
+record FullSnapshotStrategy(Protocol protocol, SnapshotSaver saver, Runnable offerSnapshot)
         implements SnapshotStrategy {
     /**
      * Gets the lost followers a full snapshot. The snapshot policy alone takes none in an idle
@@ -17,15 +21,13 @@ record FullSnapshotStrategy(Raft raft, SnapshotSaver saver, LostFollowers lostFo
      */
     @Override
     public void tick(long now) {
-        if (lostFollowers.isEmpty() || saver.isNewestCorrupt()) {
+        if (!protocol.hasLostFollowers() || saver.isNewestCorrupt()) {
             return;
         }
-        Status status = raft.status();
+        Status status = protocol.core().status();
         boolean neverOffered = status.snapshotIndex() > 0 && status.firstLogIndex() == 1;
-        if (status.role() != Standing.LEADER) {
-            lostFollowers.clear();
-        } else if (neverOffered) {
-            lostFollowers.offerSnapshot();
+        if (neverOffered) {
+            offerSnapshot.run();
         } else if (status.lastApplied() > status.snapshotIndex()) {
             saver.requestSnapshotForRepair(now);
         }
@@ -39,15 +41,17 @@ record FullSnapshotStrategy(Raft raft, SnapshotSaver saver, LostFollowers lostFo
     }
 
     private boolean isNewSnapshotNeeded() {
+        Raft raft = protocol.core();
         long firstIndex = raft.status().firstLogIndex();
         boolean followerBehind =
                 raft.peers().stream()
                         .anyMatch(peer -> peer.heard() && peer.nextIndex() < firstIndex);
-        return !lostFollowers.isEmpty() || (followerBehind && saver.isNewestCorrupt());
+        return protocol.hasLostFollowers() || (followerBehind && saver.isNewestCorrupt());
     }
 
     @Override
     public SnapshotResponse offerForRepair(ServerId peer, long minIndex, long now) {
+        Raft raft = protocol.core();
         long index = raft.status().snapshotIndex();
         if (index >= Math.max(1, minIndex) && !saver.isNewestCorrupt()) {
             return new SnapshotResponse(

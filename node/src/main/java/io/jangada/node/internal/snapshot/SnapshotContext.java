@@ -2,6 +2,7 @@ package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.Config;
 import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverLog;
 import io.jangada.node.storage.Journal;
@@ -13,19 +14,32 @@ import java.util.function.Consumer;
 /**
  * The parts of a member that its snapshot code works with on the Raft thread.
  *
- * @param raft the core, only to be read
- * @param protocol steps the protocol and executes the outputs, which may call the snapshot code
+ * @param protocol only to be read
+ * @param stepper steps the protocol and executes the outputs, which may call the snapshot code
  *     again
  */
 public record SnapshotContext(
         Config config,
-        Raft raft,
-        Consumer<ProtocolInput> protocol,
+        Protocol protocol,
+        Consumer<ProtocolInput> stepper,
         Journal journal,
         SnapshotWorker worker,
         Applier<?> applier,
         DriverLog log) {
+    /** The core, only to be read. */
+    public Raft raft() {
+        return protocol.core();
+    }
+
+    boolean isRebasing() {
+        return protocol.pendingRebase() != null;
+    }
+
     void step(Input input) {
-        protocol.accept(new ProtocolInput.Core(input));
+        step(new ProtocolInput.Core(input));
+    }
+
+    void step(ProtocolInput input) {
+        stepper.accept(input);
     }
 }

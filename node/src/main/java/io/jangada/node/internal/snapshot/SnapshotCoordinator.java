@@ -4,6 +4,7 @@ import io.jangada.node.Reason;
 import io.jangada.node.SaveSnapshotOutcome;
 import io.jangada.node.internal.apply.Checkpointer;
 import io.jangada.node.internal.apply.CommitDispatcher;
+import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.wire.RepairMessage.SnapshotResponse;
 import io.jangada.raft.Input;
@@ -30,7 +31,6 @@ public final class SnapshotCoordinator {
     private final LogRetention retention;
     private final SnapshotSaver saver;
     private final SnapshotInstaller installer;
-    private final LostFollowers lostFollowers;
     private final SnapshotStrategy strategy;
     private final DiskSpacePolicy diskSpace;
 
@@ -47,8 +47,8 @@ public final class SnapshotCoordinator {
                 new LogRetention(context.config().snapshots(), snapshot.lastIncludedIndex());
         this.saver = new SnapshotSaver(context, retention, requestTurn, now);
         this.installer = new SnapshotInstaller(context, commitDispatcher, retention, saver);
-        this.lostFollowers = new LostFollowers(context::step, () -> compact(1));
-        FullSnapshotStrategy full = new FullSnapshotStrategy(raft, saver, lostFollowers);
+        FullSnapshotStrategy full =
+                new FullSnapshotStrategy(context.protocol(), saver, this::offerToLostFollowers);
         this.strategy =
                 context.applier().capture() instanceof Checkpointer checkpointer
                         ? new CheckpointStrategy(context, checkpointer, full, now)
@@ -73,7 +73,7 @@ public final class SnapshotCoordinator {
      * one.
      */
     public void tick(long now) {
-        if (strategy.isRebasing()) {
+        if (context.isRebasing()) {
             strategy.tick(now);
             return;
         }
@@ -101,13 +101,22 @@ public final class SnapshotCoordinator {
 
     /** Called when this member's own snapshot at {@code index} is durable; compacts the log. */
     public void onWritten(long index) {
-        boolean replacesLog = strategy.isRebasing();
         saver.onWritten();
         strategy.onWritten(index);
-        if (!replacesLog) {
+        if (context.isRebasing()) {
+            context.step(new ProtocolInput.RebaseWritten());
+        } else {
             context.step(new Input.SnapshotTaken(index));
             compact(retention.compactionIndex(index));
-            lostFollowers.offerSnapshot();
+            offerToLostFollowers();
+        }
+    }
+
+    /** The core offers its snapshot only in place of compacted entries. */
+    private void offerToLostFollowers() {
+        if (context.protocol().hasLostFollowers()) {
+            compact(1);
+            context.step(new ProtocolInput.SnapshotAvailable());
         }
     }
 
@@ -208,13 +217,6 @@ public final class SnapshotCoordinator {
     public Message.@Nullable InstallSnapshot toOffer(
             ServerId to, Message.InstallSnapshot offer, long now) {
         return installer.isStateLost() ? null : strategy.toOffer(to, offer, now);
-    }
-
-    /** Only a follower without its snapshot rejects the first entry of the log. */
-    public void onAppendRejected(ServerId from, Message.AppendRejected rejected) {
-        if (rejected.prevLogIndex() == 0 && rejected.term() == raft.durableTerm()) {
-            lostFollowers.add(from);
-        }
     }
 
     public void onChunkRequest(ServerId from, Message.FetchSnapshot request, long now) {

@@ -44,16 +44,8 @@ public sealed interface SnapshotStrategy permits FullSnapshotStrategy, Checkpoin
 
     ExportStatus exportStatus(long now);
 
-    /**
-     * Decides at startup whether a checkpoint has to replace the log; see {@link LogRebase}. Throws
-     * if the state machine does not belong to this log.
-     */
-    default void planRebase(boolean forced) {}
-
-    /** Whether the log is about to be replaced, so that nothing may be appended to it. */
-    default boolean isRebasing() {
-        return false;
-    }
+    /** Tells the protocol at startup what the state machine has stored. */
+    default void start() {}
 
     /** Called when this member's own snapshot at {@code index} is durable. */
     default void onWritten(long index) {}

@@ -25,6 +25,7 @@ import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Sizes;
+import io.jangada.raft.Snapshot;
 import io.jangada.raft.Start;
 
 import org.junit.jupiter.api.Test;
@@ -178,6 +179,72 @@ class ProtocolTest {
                 .contains(
                         new ProtocolOutput.Send(
                                 OTHER, new PeerMessage.Core(new Message.TimeoutNow(2), List.of())));
+    }
+
+    @Test
+    void followerThatRejectsTheFirstEntryWaitsUntilASnapshotIsAvailable() {
+        lead();
+        step(0, new ProtocolInput.Core(new Input.Applied(3)));
+        receive(new Message.AppendRejected(2, 0, 0, 0));
+        assertThat(protocol.hasLostFollowers()).isTrue();
+        step(0, new ProtocolInput.Core(new Input.SnapshotTaken(3)));
+        step(0, new ProtocolInput.Core(new Input.Compact(1)));
+        step(0, new ProtocolInput.SnapshotAvailable());
+        assertThat(protocol.hasLostFollowers()).isFalse();
+    }
+
+    @Test
+    void onlyTheLeaderOfTheTermKnowsOfLostFollowers() {
+        receive(new Message.AppendRejected(1, 0, 0, 0));
+        assertThat(protocol.hasLostFollowers()).isFalse();
+        lead();
+        receive(new Message.AppendRejected(1, 0, 0, 0));
+        receive(new Message.AppendRejected(2, 2, 0, 0));
+        assertThat(protocol.hasLostFollowers()).isFalse();
+        receive(new Message.AppendRejected(2, 0, 0, 0));
+        step(0, new ProtocolInput.Core(new Input.QuorumSilent()));
+        assertThat(protocol.hasLostFollowers()).isFalse();
+    }
+
+    private void startAlone() {
+        Entries log = Entries.of(1, 1, Sizes.of(30, 30));
+        protocol =
+                Protocol.start(
+                        Start.of(SELF, Members.of(SELF), new HardState(1, SELF), log, 3, 0),
+                        SETTINGS);
+    }
+
+    @Test
+    void soleMemberCampaignsOnlyAfterItsLogBeginsBeyondItsMachine() {
+        startAlone();
+        step(0, new ProtocolInput.MachineOpened(5, 1));
+        assertThat(protocol.pendingRebase()).isEqualTo(new Snapshot(6, 1, Members.of(SELF)));
+        assertThat(step(0, new ProtocolInput.TimersPolled())).isEmpty();
+        assertThat(step(0, new ProtocolInput.Core(new Input.ElectionElapsed()))).isEmpty();
+        step(0, new ProtocolInput.RebaseWritten());
+        assertThat(protocol.pendingRebase()).isNull();
+        assertThat(protocol.core().status().snapshotIndex()).isEqualTo(6);
+        step(0, new ProtocolInput.TimersPolled());
+        assertThat(protocol.core().status().currentTerm()).isEqualTo(2);
+    }
+
+    @Test
+    void keepsTheLogIfItHoldsTheMachinesEntryOrPeersCanCommitItAgain() {
+        assertThat(step(0, new ProtocolInput.MachineOpened(5, 1))).isEmpty();
+        assertThat(protocol.pendingRebase()).isNull();
+        startAlone();
+        assertThat(step(0, new ProtocolInput.MachineOpened(2, 1))).isEmpty();
+        assertThat(protocol.pendingRebase()).isNull();
+    }
+
+    @Test
+    void soleMemberRefusesAMachineOfAnotherLog() {
+        startAlone();
+        assertThat(step(0, new ProtocolInput.MachineOpened(2, 7)))
+                .containsExactly(
+                        new ProtocolOutput.MachineMismatched(
+                                2, 7, "entry 2 of the only member's log has term 1"));
+        assertThat(protocol.pendingRebase()).isNull();
     }
 
     private Stage reviewState(long millis, Source source) {

@@ -1,0 +1,88 @@
+package io.jangada.node.internal.protocol;
+
+import io.jangada.raft.Input;
+import io.jangada.raft.Raft;
+import io.jangada.raft.Snapshot;
+import io.jangada.raft.Status;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Set;
+
+/**
+ * Decides at a start whether the log has to begin anew after a durable state machine's position.
+ *
+ * <p>The machine may hold entries that the log lacks. Peers commit them again, but a sole member
+ * would give their indexes to new commands, which the machine would skip. Such a member replaces
+ * its log with a checkpoint after both, before it campaigns. Members that join later then get the
+ * machine's state as a snapshot, since no log leads to it.
+ */
+final class LogRebase {
+    private final ProtocolState state;
+    private final Raft raft;
+
+    /** See {@link SoleVoterRule#endsWithForcedConfiguration}. */
+    private boolean forced;
+
+    /** The index of the checkpoint that has yet to replace the log, or 0. */
+    private long checkpointIndex;
+
+    LogRebase(ProtocolState state, boolean forced) {
+        this.state = state;
+        this.raft = state.raft;
+        this.forced = forced;
+    }
+
+    /** The machine has stored the entry with this index and term. */
+    void onMachineOpened(long index, long term) {
+        Status status = raft.status();
+        long last = status.lastLogIndex();
+        // The log of a member that may not vote can end in an outdated configuration.
+        boolean sole = state.mayVote() && raft.members().all().equals(Set.of(status.self()));
+        if (!sole || state.isPrefixLost() || index <= status.snapshotIndex()) {
+            return;
+        }
+        // No machine has applied a forced configuration yet, even if index and term are the same.
+        long lastApplicable = forced ? last - 1 : last;
+        if (index <= lastApplicable && raft.term(index) == term) {
+            return;
+        }
+        boolean truncated = index > last && term >= raft.term(last) && term <= status.currentTerm();
+        if (!truncated && !forced) {
+            long nearest = Math.min(last, index);
+            String evidence =
+                    "entry %d of the only member's log has term %d"
+                            .formatted(nearest, raft.term(nearest));
+            state.emit(new ProtocolOutput.MachineMismatched(index, term, evidence));
+            return;
+        }
+        checkpointIndex = Math.max(last, index) + 1;
+        state.warn(
+                "the state machine has entries up to index %d that the log lacks; the member keeps them, continues after index %d, and ends all client sessions"
+                        .formatted(index, checkpointIndex));
+    }
+
+    boolean isPending() {
+        return checkpointIndex > 0;
+    }
+
+    /** The term and the members cannot change meanwhile, since messages and timers are held. */
+    @Nullable Snapshot checkpoint() {
+        return isPending()
+                ? new Snapshot(checkpointIndex, raft.status().currentTerm(), raft.members())
+                : null;
+    }
+
+    void onCheckpointWritten() {
+        Snapshot checkpoint = checkpoint();
+        if (checkpoint != null) {
+            checkpointIndex = 0;
+            state.step(new Input.SnapshotReceived(checkpoint));
+        }
+    }
+
+    void transcribe(StateCodec codec) {
+        forced = codec.flag(forced);
+        checkpointIndex = codec.number(checkpointIndex);
+    }
+}
