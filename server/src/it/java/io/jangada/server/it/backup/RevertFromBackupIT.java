@@ -6,11 +6,10 @@ import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.server.it.support.DiskTempDirFactory;
+import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
-import io.jangada.server.support.CommandResult;
-import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Tag;
@@ -33,8 +32,10 @@ final class RevertFromBackupIT {
     @Test
     void revertsCompactedKeysFromAContinuousBackupAndFromFiles() throws Exception {
         Path target = Files.createDirectory(folder.resolve("target"));
-        try (TestMember member = TestMember.start(folder.resolve("data"), "--backup-to=" + target);
-                Client client = member.client().build()) {
+        EndToEndCluster member = EndToEndCluster.single("--backup-to=" + target);
+        try {
+            member.startAll();
+            Client client = member.client();
             awaitBackup(target, 1);
             client.put("p", "outside");
             client.put("p/a", "old");
@@ -73,23 +74,25 @@ final class RevertFromBackupIT {
             assertThat(pairs(own, "--to-revision=" + bad)).contains("ends at revision " + good);
             assertThat(pairs(own, "--to-time=" + time)).contains("needs a continuous backup");
             assertThat(keys(client)).containsExactly("p/a=good", "p/b=old");
+        } finally {
+            member.shutDown();
         }
     }
 
-    private static void awaitBackup(Path target, long revision) {
+    private void awaitBackup(Path target, long revision) {
         Await.sparingly(
                 "revision " + revision + " in the backup",
                 () ->
                         Pattern.compile("to revision (\\d+)")
                                 .matcher(
-                                        CommandResult.run("backup", "list", "--from=" + target)
+                                        JangadaCommand.runTool(folder, "backup", "list", "--from=" + target)
                                                 .out())
                                 .results()
                                 .anyMatch(end -> Long.parseLong(end.group(1)) >= revision));
     }
 
-    private static String pairs(Path backup, String flag) {
-        return CommandResult.run("backup", "pairs", "--from=" + backup, flag).err();
+    private String pairs(Path backup, String flag) {
+        return JangadaCommand.runTool(folder, "backup", "pairs", "--from=" + backup, flag).out();
     }
 
     private static List<String> keys(Client client) {
@@ -98,11 +101,11 @@ final class RevertFromBackupIT {
                 .toList();
     }
 
-    private static String endpoints(TestMember member) {
-        return "--endpoints=127.0.0.1:" + member.address().getPort();
+    private static String endpoints(EndToEndCluster member) {
+        return "--endpoints=" + member.endpoint(0);
     }
 
-    private Path save(TestMember member, String format) {
+    private Path save(EndToEndCluster member, String format) {
         Path file = folder.resolve(format + " backup.db");
         ExitResult saved =
                 JangadaCommand.runClient(
@@ -116,7 +119,7 @@ final class RevertFromBackupIT {
         return file;
     }
 
-    private String revert(TestMember member, int status, Path backup, String... flags) {
+    private String revert(EndToEndCluster member, int status, Path backup, String... flags) {
         List<String> command =
                 new ArrayList<>(
                         List.of(
