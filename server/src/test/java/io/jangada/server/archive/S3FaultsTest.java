@@ -9,7 +9,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 
-import io.jangada.server.support.AwsSettings;
+import io.jangada.testing.backup.AwsSettings;
 import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;

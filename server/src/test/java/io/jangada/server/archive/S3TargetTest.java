@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.server.support.AwsSettings;
-import io.jangada.server.support.SeaweedFs;
+import io.jangada.testing.backup.AwsSettings;
+import io.jangada.testing.backup.SeaweedFs;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;

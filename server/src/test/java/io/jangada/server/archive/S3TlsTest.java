@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 
-import io.jangada.server.support.AwsSettings;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.backup.AwsSettings;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 import io.jangada.tls.Identity;

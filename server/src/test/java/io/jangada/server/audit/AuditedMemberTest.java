@@ -29,7 +29,7 @@ import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.memory.Reservation;
 import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.RawHttp2Client;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;

@@ -7,10 +7,10 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
-import io.jangada.server.etcd.session.SessionCalls;
+import io.jangada.testing.server.SessionCalls;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.MetricsScrape;
-import io.jangada.server.support.StoreFiles;
+import io.jangada.testing.server.StoreFiles;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
 

@@ -10,7 +10,7 @@ import com.google.gson.JsonParser;
 
 import io.jangada.raft.Bytes;
 import io.jangada.server.archive.BackupStatus;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
 import io.jangada.tls.Identity;

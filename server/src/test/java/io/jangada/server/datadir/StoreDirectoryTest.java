@@ -1,9 +1,9 @@
 package io.jangada.server.datadir;
 
-import static io.jangada.server.etcd.session.SessionCalls.attempt;
-import static io.jangada.server.etcd.session.SessionCalls.kv;
-import static io.jangada.server.etcd.session.SessionCalls.put;
-import static io.jangada.server.etcd.session.SessionCalls.withHeaders;
+import static io.jangada.testing.server.SessionCalls.attempt;
+import static io.jangada.testing.server.SessionCalls.kv;
+import static io.jangada.testing.server.SessionCalls.put;
+import static io.jangada.testing.server.SessionCalls.withHeaders;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,11 +15,11 @@ import io.jangada.api.etcdserverpb.AuthenticateRequest;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.client.Client;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.etcd.session.SessionCalls;
+import io.jangada.testing.server.SessionCalls;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.SampleData;
 import io.jangada.server.support.ServedState;
-import io.jangada.server.support.StoreFiles;
+import io.jangada.testing.server.StoreFiles;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
 

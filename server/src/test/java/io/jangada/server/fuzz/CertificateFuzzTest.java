@@ -2,7 +2,7 @@ package io.jangada.server.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.testing.Fuzz;
 import io.jangada.tls.Names;
 

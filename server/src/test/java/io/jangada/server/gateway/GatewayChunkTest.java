@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.google.gson.JsonParser;
 
 import io.jangada.client.Client;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 

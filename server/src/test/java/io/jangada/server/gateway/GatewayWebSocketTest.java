@@ -14,7 +14,7 @@ import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.client.Client;
 import io.jangada.server.support.MetricsScrape;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Trust;

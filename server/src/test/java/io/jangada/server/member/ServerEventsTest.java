@@ -20,7 +20,7 @@ import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.peer.PeerPortTest;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
 

@@ -23,7 +23,7 @@ import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.api.mvccpb.KeyValue;
-import io.jangada.server.etcd.session.SessionCalls;
+import io.jangada.testing.server.SessionCalls;
 import io.jangada.server.support.GuardedEngine;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;

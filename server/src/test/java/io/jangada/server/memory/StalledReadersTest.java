@@ -1,6 +1,6 @@
 package io.jangada.server.memory;
 
-import static io.jangada.server.etcd.session.SessionCalls.text;
+import static io.jangada.testing.server.SessionCalls.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,7 +12,7 @@ import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.mvccpb.KeyValue;
-import io.jangada.server.etcd.session.SessionCalls;
+import io.jangada.testing.server.SessionCalls;
 import io.jangada.server.support.GuardedEngine;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.RawHttp2Client;

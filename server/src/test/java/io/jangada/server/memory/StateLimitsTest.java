@@ -7,8 +7,8 @@ import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.AuthRoleAddRequest;
 import io.jangada.api.etcdserverpb.AuthRoleDeleteRequest;
 import io.jangada.api.etcdserverpb.PutRequest;
-import io.jangada.server.etcd.session.SessionCalls;
-import io.jangada.server.etcd.session.SessionCalls.Rejection;
+import io.jangada.testing.server.SessionCalls;
+import io.jangada.testing.server.SessionCalls.Rejection;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
 

@@ -7,7 +7,7 @@ import io.jangada.server.config.CipherFlags;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.support.OnBothTlsProviders;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
 
 import org.junit.jupiter.api.Test;

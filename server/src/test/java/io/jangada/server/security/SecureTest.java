@@ -8,7 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.TlsChannelCredentials;
 import io.jangada.server.etcd.auth.PermissionMatrix;
 import io.jangada.server.support.OnBothTlsProviders;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
 import io.jangada.tls.Authority;

@@ -13,7 +13,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.support.OnBothTlsProviders;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
 

@@ -5,7 +5,7 @@ import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.MemberEnvironment;
 import io.jangada.server.it.support.TestProcess;
-import io.jangada.server.support.SeaweedFs;
+import io.jangada.testing.backup.SeaweedFs;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 

@@ -1,12 +1,12 @@
 package io.jangada.server.it.clients;
 
-import static io.jangada.server.etcd.session.SessionCalls.attempt;
-import static io.jangada.server.etcd.session.SessionCalls.kv;
-import static io.jangada.server.etcd.session.SessionCalls.open;
-import static io.jangada.server.etcd.session.SessionCalls.overwriteInFailureBranch;
-import static io.jangada.server.etcd.session.SessionCalls.put;
-import static io.jangada.server.etcd.session.SessionCalls.text;
-import static io.jangada.server.etcd.session.SessionCalls.version;
+import static io.jangada.testing.server.SessionCalls.attempt;
+import static io.jangada.testing.server.SessionCalls.kv;
+import static io.jangada.testing.server.SessionCalls.open;
+import static io.jangada.testing.server.SessionCalls.overwriteInFailureBranch;
+import static io.jangada.testing.server.SessionCalls.put;
+import static io.jangada.testing.server.SessionCalls.text;
+import static io.jangada.testing.server.SessionCalls.version;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,7 +21,7 @@ import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.api.mvccpb.KeyValue;
-import io.jangada.server.etcd.session.SessionCalls.Rejection;
+import io.jangada.testing.server.SessionCalls.Rejection;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.MetricsScraper;
 import io.jangada.testing.Await;

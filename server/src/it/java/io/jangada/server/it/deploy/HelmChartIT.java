@@ -16,7 +16,7 @@ import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.testing.Await;
 import io.jangada.testing.Tools;
 

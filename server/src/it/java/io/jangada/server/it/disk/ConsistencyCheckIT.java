@@ -11,7 +11,7 @@ import io.jangada.server.it.support.LogFiles;
 import io.jangada.server.it.support.MetricsScraper;
 import io.jangada.server.it.support.WriteAudit;
 import io.jangada.server.it.support.WriteLoad;
-import io.jangada.server.support.StoreFiles;
+import io.jangada.testing.server.StoreFiles;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;

@@ -10,12 +10,12 @@ import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.client.Watch;
-import io.jangada.server.etcd.session.SessionCalls;
+import io.jangada.testing.server.SessionCalls;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.MetricsScraper;
 import io.jangada.server.it.support.RandomValues;
-import io.jangada.server.support.StoreFiles;
+import io.jangada.testing.server.StoreFiles;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;

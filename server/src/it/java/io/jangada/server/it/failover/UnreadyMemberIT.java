@@ -7,7 +7,7 @@ import io.jangada.server.it.security.SecureIT;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.TestProcess;
 import io.jangada.server.it.support.TestProcess.ExitResult;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.testing.Await;
 import io.jangada.testing.Tools;
 

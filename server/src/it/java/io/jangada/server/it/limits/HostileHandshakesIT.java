@@ -2,7 +2,7 @@ package io.jangada.server.it.limits;
 
 import io.jangada.server.it.security.SecureIT;
 import io.jangada.server.it.support.EndToEndCluster;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;

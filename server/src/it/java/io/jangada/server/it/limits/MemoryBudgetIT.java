@@ -12,7 +12,7 @@ import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.JangadaCommand;
 import io.jangada.server.it.support.MetricsScraper;
 import io.jangada.server.it.support.TestProcess;
-import io.jangada.server.support.StoreFiles;
+import io.jangada.testing.server.StoreFiles;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 

@@ -6,7 +6,7 @@ import io.jangada.client.Client;
 import io.jangada.server.it.support.DiskTempDirFactory;
 import io.jangada.server.it.support.EndToEndCluster;
 import io.jangada.server.it.support.TestProcess;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.testing.Await;
 import io.jangada.testing.Tools;
 

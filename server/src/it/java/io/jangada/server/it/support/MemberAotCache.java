@@ -2,7 +2,7 @@ package io.jangada.server.it.support;
 
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 

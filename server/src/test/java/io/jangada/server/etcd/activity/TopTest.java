@@ -16,7 +16,7 @@ import io.jangada.client.Range;
 import io.jangada.client.Watch;
 import io.jangada.client.cli.CommandRunner;
 import io.jangada.client.cli.text.CommandConsole;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 

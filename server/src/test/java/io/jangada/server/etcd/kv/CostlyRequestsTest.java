@@ -22,8 +22,8 @@ import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
-import io.jangada.server.etcd.session.SessionCalls;
-import io.jangada.server.etcd.session.SessionCalls.Rejection;
+import io.jangada.testing.server.SessionCalls;
+import io.jangada.testing.server.SessionCalls.Rejection;
 import io.jangada.server.support.TestMember;
 
 import org.junit.jupiter.api.AfterAll;

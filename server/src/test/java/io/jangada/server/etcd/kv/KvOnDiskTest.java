@@ -1,6 +1,6 @@
 package io.jangada.server.etcd.kv;
 
-import static io.jangada.server.etcd.session.SessionCalls.text;
+import static io.jangada.testing.server.SessionCalls.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,12 +22,12 @@ import io.jangada.client.Operation;
 import io.jangada.client.Permission;
 import io.jangada.client.Range;
 import io.jangada.kv.Span;
-import io.jangada.server.etcd.session.SessionCalls;
+import io.jangada.testing.server.SessionCalls;
 import io.jangada.server.http.EventLoops;
 import io.jangada.server.support.GuardedEngine;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.RawCalls;
-import io.jangada.server.support.TestCertificates;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
 
 import org.junit.jupiter.api.AfterAll;

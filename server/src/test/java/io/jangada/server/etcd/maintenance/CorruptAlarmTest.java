@@ -27,7 +27,7 @@ import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.client.Client;
 import io.jangada.database.consistency.StoreTrust;
 import io.jangada.raft.Bytes;
-import io.jangada.server.support.StoreFiles;
+import io.jangada.testing.server.StoreFiles;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;

@@ -1,12 +1,12 @@
 package io.jangada.server.etcd.session;
 
-import static io.jangada.server.etcd.session.SessionCalls.attempt;
-import static io.jangada.server.etcd.session.SessionCalls.kv;
-import static io.jangada.server.etcd.session.SessionCalls.open;
-import static io.jangada.server.etcd.session.SessionCalls.put;
-import static io.jangada.server.etcd.session.SessionCalls.text;
-import static io.jangada.server.etcd.session.SessionCalls.version;
-import static io.jangada.server.etcd.session.SessionCalls.withHeaders;
+import static io.jangada.testing.server.SessionCalls.attempt;
+import static io.jangada.testing.server.SessionCalls.kv;
+import static io.jangada.testing.server.SessionCalls.open;
+import static io.jangada.testing.server.SessionCalls.put;
+import static io.jangada.testing.server.SessionCalls.text;
+import static io.jangada.testing.server.SessionCalls.version;
+import static io.jangada.testing.server.SessionCalls.withHeaders;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,7 +23,7 @@ import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.jangadapb.SessionCloseRequest;
 import io.jangada.api.jangadapb.SessionGrpc;
 import io.jangada.server.etcd.auth.PermissionMatrix;
-import io.jangada.server.etcd.session.SessionCalls.Rejection;
+import io.jangada.testing.server.SessionCalls.Rejection;
 import io.jangada.server.support.TestMember;
 
 import org.junit.jupiter.api.AfterEach;

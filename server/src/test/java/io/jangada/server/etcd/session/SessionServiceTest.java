@@ -1,13 +1,13 @@
 package io.jangada.server.etcd.session;
 
-import static io.jangada.server.etcd.session.SessionCalls.attempt;
-import static io.jangada.server.etcd.session.SessionCalls.kv;
-import static io.jangada.server.etcd.session.SessionCalls.open;
-import static io.jangada.server.etcd.session.SessionCalls.overwriteInFailureBranch;
-import static io.jangada.server.etcd.session.SessionCalls.put;
-import static io.jangada.server.etcd.session.SessionCalls.text;
-import static io.jangada.server.etcd.session.SessionCalls.version;
-import static io.jangada.server.etcd.session.SessionCalls.withHeaders;
+import static io.jangada.testing.server.SessionCalls.attempt;
+import static io.jangada.testing.server.SessionCalls.kv;
+import static io.jangada.testing.server.SessionCalls.open;
+import static io.jangada.testing.server.SessionCalls.overwriteInFailureBranch;
+import static io.jangada.testing.server.SessionCalls.put;
+import static io.jangada.testing.server.SessionCalls.text;
+import static io.jangada.testing.server.SessionCalls.version;
+import static io.jangada.testing.server.SessionCalls.withHeaders;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -55,7 +55,7 @@ import io.jangada.api.v3electionpb.ProclaimRequest;
 import io.jangada.api.v3electionpb.ResignRequest;
 import io.jangada.api.v3lockpb.LockGrpc;
 import io.jangada.api.v3lockpb.UnlockRequest;
-import io.jangada.server.etcd.session.SessionCalls.Rejection;
+import io.jangada.testing.server.SessionCalls.Rejection;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.TestMember;

@@ -1,6 +1,6 @@
 package io.jangada.server.etcd.watch;
 
-import static io.jangada.server.etcd.session.SessionCalls.text;
+import static io.jangada.testing.server.SessionCalls.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -46,7 +46,7 @@ import io.jangada.kv.Span;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.node.Outcome;
-import io.jangada.server.etcd.session.SessionCalls;
+import io.jangada.testing.server.SessionCalls;
 import io.jangada.server.etcd.state.StateCosts;
 import io.jangada.server.gateway.GatewayWebSocketTest;
 import io.jangada.server.memory.MemoryAccount;

@@ -1,4 +1,4 @@
-package io.jangada.server.etcd.session;
+package io.jangada.testing.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;

@@ -1,4 +1,4 @@
-package io.jangada.server.support;
+package io.jangada.testing.tls;
 
 import io.jangada.client.Client;
 import io.jangada.tls.Authority;

@@ -1,4 +1,4 @@
-package io.jangada.server.support;
+package io.jangada.testing.server;
 
 import io.jangada.database.Commands;
 import io.jangada.database.DurableDatabase;

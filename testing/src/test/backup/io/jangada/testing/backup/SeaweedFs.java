@@ -1,4 +1,4 @@
-package io.jangada.server.support;
+package io.jangada.testing.backup;
 
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
