@@ -361,6 +361,7 @@
         <module>web</module>
         <module>playground</module>
         <module>server</module>
+        <module>e2e</module>
         <module>bench</module>
         <module>mutants</module>
         <module>rules</module>
@@ -463,7 +464,7 @@
             <version>2.9.3</version>
             <configuration>
               <projectType>application</projectType>
-              <excludeArtifactId>micrometer,spring,examples,bench,mutants,rules</excludeArtifactId>
+              <excludeArtifactId>micrometer,spring,examples,e2e,bench,mutants,rules</excludeArtifactId>
               <includeProvidedScope>false</includeProvidedScope>
               <includeLicenseText>true</includeLicenseText>
               <outputFormat>json</outputFormat>

@@ -93,7 +93,6 @@
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-grpc-managed-channel</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>examples</artifactId><scope>test</scope></dependency>
-    <!-- Provides the linearizability checker for client histories. -->
     <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>

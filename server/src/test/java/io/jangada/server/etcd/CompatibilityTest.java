@@ -124,10 +124,12 @@ public final class CompatibilityTest {
     void everyListedMetricOccursInATest() throws IOException {
         Set<String> untested = listedMetrics();
         assertThat(untested).isNotEmpty();
-        try (Stream<Path> files = Files.walk(Path.of("src"))) {
-            for (Path file : files.toList()) {
-                if (file.toString().matches(".*(Test|IT)\\.java")) {
-                    untested.removeIf(Files.readString(file)::contains);
+        for (String module : List.of("server", "e2e")) {
+            try (Stream<Path> files = Files.walk(Path.of("..", module, "src"))) {
+                for (Path file : files.toList()) {
+                    if (file.toString().matches(".*(Test|IT)\\.java")) {
+                        untested.removeIf(Files.readString(file)::contains);
+                    }
                 }
             }
         }

@@ -1,0 +1,115 @@
+package io.jangada.e2e.clients;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.client.Permission;
+import io.jangada.client.Range;
+import io.jangada.client.Users;
+import io.jangada.e2e.support.EndToEndCluster;
+import io.jangada.e2e.support.MemberEnvironment;
+import io.jangada.e2e.support.RootShell;
+import io.jangada.e2e.support.TestProcess.ExitResult;
+import io.jangada.testing.Await;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * Debian's Patroni stores the PostgreSQL primary in Jangada and replaces a killed primary, as it
+ * does with a real etcd. It logs in as a user with access to its own keys only.
+ */
+@Tag("long")
+final class PatroniIT {
+    private static final Path CONFIGURATION = Path.of("src", "it", "clients", "patroni.yml");
+
+    /** The TTL in patroni.yml: how long a primary's lease outlives it. */
+    private static final Duration TTL = Duration.ofSeconds(20);
+
+    /**
+     * A leader change can extend a lease by this much. The promotion of the replica is immediate.
+     */
+    private static final Duration LEASE_SLACK = Duration.ofSeconds(10);
+
+    @RegisterExtension
+    static final EndToEndCluster CLUSTER =
+            EndToEndCluster.withUser(new MemberEnvironment.Loopback(), "root", "secret");
+
+    /** Not under {@code target}, because the user postgres may have no access to the repository. */
+    @TempDir private Path folder;
+
+    @Test
+    void killedPrimaryIsReplaced() throws IOException {
+        try (RootShell shell = RootShell.open(folder, ":", "patroni")) {
+            shell.runIfAllowed("ls /usr/lib/postgresql/*/bin/postgres");
+            shell.runIfAllowed("unshare --pid --ipc --fork --mount-proc true");
+            Files.copy(CONFIGURATION, folder.resolve("patroni.yml"));
+            shell.run("chown -R postgres: " + folder);
+            enableAuth();
+            String programs = shell.run("ls -d /usr/lib/postgresql/*/bin | sort -V | tail -n 1");
+            try (PostgresNode one = node("one", programs);
+                    PostgresNode two = node("two", programs)) {
+                one.start();
+                two.start();
+                Await.sparingly(
+                        "a primary", () -> one.hasRole("primary") || two.hasRole("primary"));
+                boolean first = one.hasRole("primary");
+                failOver(first ? one : two, first ? two : one);
+            }
+        }
+    }
+
+    /** Creates the user that patroni.yml names, and enables authentication. */
+    private static void enableAuth() {
+        Users users = CLUSTER.client().users();
+        users.add("root", "secret");
+        users.grantRole("root", "root");
+        users.add("patroni", "pw");
+        users.addRole("keeper");
+        users.grant(
+                "keeper",
+                new Permission(Range.prefix("/service/jangada/"), Permission.Type.READWRITE));
+        users.grantRole("patroni", "keeper");
+        users.enable();
+    }
+
+    private PostgresNode node(String name, String programs) {
+        return new PostgresNode(name, folder, Path.of(programs.strip()), CLUSTER.endpoints());
+    }
+
+    private static void failOver(PostgresNode primary, PostgresNode replica) {
+        replica.awaitRole("replica", Await.TIMEOUT);
+        assertPrints("", primary, "create table kept (number int); insert into kept values (1)");
+        // PostgreSQL replicates asynchronously.
+        Await.sparingly(
+                "the row at the replica", () -> replica.sql("table kept").out().equals("1\n"));
+
+        int leader = CLUSTER.awaitLeader();
+        primary.kill();
+        CLUSTER.kill(leader);
+        CLUSTER.start(leader);
+        replica.awaitRole("primary", TTL.plus(LEASE_SLACK));
+        // Patroni reports the new role before PostgreSQL has finished the promotion.
+        Await.sparingly(
+                "the new primary accepts writes",
+                () -> replica.sql("select pg_is_in_recovery()").out().equals("f\n"));
+        assertPrints("1\n", replica, "table kept");
+        assertPrints("", replica, "insert into kept values (2)");
+        CLUSTER.awaitServing(leader);
+
+        primary.start();
+        primary.awaitRole("replica", Await.TIMEOUT);
+        Await.sparingly("both rows", () -> primary.sql("table kept").out().equals("1\n2\n"));
+        assertThat(primary.sql("insert into kept values (3)").out()).contains("read-only");
+    }
+
+    private static void assertPrints(String output, PostgresNode node, String statement) {
+        assertThat(node.sql(statement)).as("%s", statement).isEqualTo(new ExitResult(output, 0));
+    }
+}

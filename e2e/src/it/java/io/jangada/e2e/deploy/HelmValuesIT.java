@@ -1,0 +1,81 @@
+package io.jangada.e2e.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.server.etcd.state.ReportedVersions;
+import io.jangada.e2e.support.TestProcess;
+import io.jangada.e2e.support.TestProcess.ExitResult;
+import io.jangada.testing.Tools;
+
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** What the chart accepts and refuses before it reaches a cluster. */
+final class HelmValuesIT {
+    private static final String IMAGE = "--set=image.repository=registry.example:5000/jangada";
+
+    @TempDir private Path folder;
+
+    @BeforeAll
+    static void assumeHelm() {
+        Tools.assume("helm");
+    }
+
+    @Test
+    void passesLintAndUsesImageOfThisVersion() {
+        String chart = DeployFiles.CHART.toString();
+        ExitResult lint =
+                TestProcess.run(folder, List.of("helm", "lint", "--strict", chart, IMAGE));
+        assertThat(lint.status()).as(lint.out()).isZero();
+        assertThat(template("jangada", "replicas=3").out())
+                .contains(
+                        "image: \"registry.example:5000/jangada:" + ReportedVersions.JANGADA + "\"")
+                .contains("helm.sh/chart: jangada-" + ReportedVersions.JANGADA + "\n")
+                .doesNotContain("--max-cluster-version");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    image.repository=                    | image.repository is required
+                    image.repository=jangada:0.5.0       | image/repository
+                    replicas=2                           | replicas
+                    replicaCount=5                       | replicaCount
+                    resources.limits.memory=null         | memory
+                    resources.limits.memory=2048m        | memory
+                    maxClusterVersion=0                  | maxClusterVersion
+                    backup.keep=0                        | keep
+                    continuousBackup.to=/tmp             | continuousBackup/to
+                    continuousBackup.to=/backups         | set continuousBackup.existingClaim
+                    restore.from=/backups/a              | set continuousBackup.existingClaim
+                    restore.toRevision=5                 | need restore.from
+                    restore.toTime=2030-01-31T12:00:00   | restore/toTime
+                    tls.clientSecretName=root            | set tls.secretName too
+                    tls.secretName=a,backup.enabled=true | set tls.clientSecretName
+                    """)
+    void refusesInvalidValuesAndNamesThem(String values, String message) {
+        ExitResult run = template("jangada", values);
+        assertThat(run.status()).isOne();
+        assertThat(run.out()).contains(message);
+    }
+
+    @Test
+    void refusesNameThatIsTooLongForTheCronJob() {
+        assertThat(template("a".repeat(37), "replicas=3").status()).isZero();
+        assertThat(template("a".repeat(38), "replicas=3").out()).contains("at most 45");
+    }
+
+    private ExitResult template(String release, String values) {
+        String chart = DeployFiles.CHART.toString();
+        return TestProcess.run(
+                folder, List.of("helm", "template", release, chart, IMAGE, "--set=" + values));
+    }
+}

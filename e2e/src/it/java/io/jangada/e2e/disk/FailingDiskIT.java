@@ -1,0 +1,217 @@
+package io.jangada.e2e.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.e2e.support.ClusterHistoryChecker;
+import io.jangada.e2e.support.EndToEndCluster;
+import io.jangada.e2e.support.EngineActivity;
+import io.jangada.e2e.support.HistoryClients;
+import io.jangada.e2e.support.JangadaCommand;
+import io.jangada.e2e.support.RandomValues;
+import io.jangada.e2e.support.Strace;
+import io.jangada.testing.Await;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A member whose disk fails once under load stops at once, with one line that gives the reason. The
+ * other members continue, the member recovers on restart, and no acknowledged write is lost.
+ */
+@Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class FailingDiskIT {
+    /**
+     * The limit from the failed system call to the exit. It takes milliseconds on an idle machine.
+     */
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(3);
+
+    private static final Duration PROGRESS_TIMEOUT = Await.TIMEOUT;
+    private static final int PUTS = 20;
+    private static final int VALUES = 20;
+
+    @RegisterExtension
+    static final EndToEndCluster CLUSTER = EndToEndCluster.of(EngineActivity.flags());
+
+    /** Shared by all tests, like the cluster. */
+    private static final HistoryClients CLIENTS = new HistoryClients(CLUSTER, 9);
+
+    private static final ClusterHistoryChecker CHECKER = new ClusterHistoryChecker(CLUSTER);
+
+    @BeforeAll
+    static void requireTools() {
+        Strace.require();
+    }
+
+    @AfterAll
+    static void close() {
+        CLIENTS.close();
+    }
+
+    @Test
+    void leaderStopsWhenWalFsyncFails() {
+        stopsWhenWalWriteOrFsyncFails(true, "fdatasync", "EIO", 1, "Input/output error");
+    }
+
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource({
+        "false, fdatasync, EIO, 7, Input/output error",
+        "true, pwrite64, EIO, 4, Input/output error",
+        "false, pwrite64, ENOSPC, 3, no space left on device",
+        "true, fdatasync, ENOSPC, 5, no space left on device"
+    })
+    void stopsWhenWalWriteOrFsyncFails(
+            boolean onLeader, String call, String error, int nth, String message) {
+        int leader = CLUSTER.awaitLeader();
+        int victim = onLeader ? leader : EndToEndCluster.others(leader)[0];
+        try (RunningClients running = new RunningClients()) {
+            CLIENTS.awaitMore(PUTS, PROGRESS_TIMEOUT);
+            Strace strace = injectFailure(victim, "append", call, error, nth);
+            assertStops(victim, strace, "write or fsync of segment-[0-9]+ failed: " + message);
+            int[] others = EndToEndCluster.others(victim);
+            assertThat(CLUSTER.awaitLeader(others)).isNotEqualTo(victim);
+            CLIENTS.awaitMore(PUTS, PROGRESS_TIMEOUT);
+            CLUSTER.start(victim);
+            running.check();
+        }
+    }
+
+    /** The flush thread writes a table file, and then the manifest that lists it. */
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource({"true, write", "false, fdatasync"})
+    void stopsWhenWriteOrFsyncOfTheStoreFails(boolean onLeader, String call) {
+        int leader = CLUSTER.awaitLeader();
+        int victim = onLeader ? leader : EndToEndCluster.others(leader)[0];
+        try (RunningClients running = new RunningClients()) {
+            EngineActivity.await(CLUSTER, victim);
+            long thread = CLUSTER.member(victim).nativeThreadId("rocksdb:high");
+            Strace strace = Strace.inject(CLUSTER, thread, call, "error=EIO:when=1");
+            assertStopsWith(victim, strace, storeFailure(victim, "([0-9]+\\.sst|MANIFEST-[0-9]+)"));
+            CLIENTS.awaitMore(PUTS, PROGRESS_TIMEOUT);
+            CLUSTER.start(victim);
+            running.check();
+        }
+    }
+
+    /** Runs last, because its writes are not part of the clients' history. */
+    @Test
+    @Tag("slow")
+    @Order(Integer.MAX_VALUE)
+    void replacesAStoreThatCannotBeRead() throws IOException {
+        int victim = EndToEndCluster.others(CLUSTER.awaitLeader())[0];
+        RandomValues.write(CLUSTER.client(), VALUES);
+        RandomValues.check(CLUSTER.client(victim), VALUES);
+        CLUSTER.member(victim).signal("TERM"); // flushes the values, and empties the caches
+        assertThat(CLUSTER.member(victim).awaitExit()).isZero();
+        CLUSTER.start(victim);
+        CLUSTER.awaitServing(victim);
+
+        List<String> arguments = new ArrayList<>(List.of("-f", "-ttt", "-e", "trace=pread64"));
+        arguments.addAll(List.of("-e", "inject=pread64:error=EIO"));
+        arguments.addAll(List.of("-p", Long.toString(CLUSTER.member(victim).pid())));
+        try (Stream<Path> files = Files.walk(CLUSTER.data(victim).resolve("member/store"))) {
+            files.map(Path::toString)
+                    .filter(file -> file.endsWith(".sst"))
+                    .forEach(file -> arguments.addAll(List.of("-P", file)));
+        }
+        Strace strace =
+                Strace.attach(
+                        CLUSTER.directory().resolve("reads"), arguments.toArray(String[]::new));
+        try {
+            RandomValues.check(CLUSTER.client(victim).withTimeout(Await.TIMEOUT), VALUES);
+        } finally {
+            assertThat(strace.detach()).contains(Strace.INJECTED);
+        }
+        assertThat(CLUSTER.member(victim).log())
+                .contains("the store is corrupt", ".sst: Input/output error");
+    }
+
+    private static String storeFailure(int member, String file) {
+        String store = Pattern.quote(CLUSTER.data(member).resolve("store").toString());
+        return ".*" + store + "/engine-[0-9]+/" + file + ": Input/output error.*";
+    }
+
+    /** Both a candidate and a voter write the vote file before they send anything. */
+    @Test
+    @Tag("slow")
+    void stopsWhenVoteCannotBePersisted() {
+        int leader = CLUSTER.awaitLeader();
+        int victim = EndToEndCluster.others(leader)[0];
+        try (RunningClients running = new RunningClients()) {
+            CLIENTS.awaitMore(PUTS, PROGRESS_TIMEOUT);
+            Strace strace = injectFailure(victim, "vote", "fsync,fdatasync", "EIO", 1);
+            CLUSTER.kill(leader);
+            assertStops(victim, strace, "write or fsync of vote failed: Input/output error");
+            CLUSTER.start(victim);
+            CLIENTS.awaitMore(PUTS, PROGRESS_TIMEOUT);
+            CLUSTER.start(leader);
+            running.check();
+        }
+    }
+
+    /** Runs the clients for the duration of a test, and checks their history at its end. */
+    private static final class RunningClients implements AutoCloseable {
+        RunningClients() {
+            CLIENTS.start();
+        }
+
+        void check() {
+            CLIENTS.awaitMore(PUTS, PROGRESS_TIMEOUT);
+            CLIENTS.stop();
+            CHECKER.checkAll(CLIENTS);
+        }
+
+        @Override
+        public void close() {
+            CLIENTS.stop();
+        }
+    }
+
+    /** Makes the n-th of these system calls from now on fail. */
+    private static Strace injectFailure(
+            int member, String threadName, String calls, String error, int nth) {
+        String injection = "error=" + error + ":when=" + nth;
+        return Strace.inject(CLUSTER, member, threadName, calls, injection);
+    }
+
+    private static void assertStops(int member, Strace strace, String reason) {
+        assertStopsWith(member, strace, reason + "; .+; then restart the member");
+    }
+
+    private static void assertStopsWith(int member, Strace strace, String message) {
+        assertThat(CLUSTER.member(member).awaitExit()).isEqualTo(JangadaCommand.HALTED);
+        long millis = Strace.millisToExit(strace.awaitEnd());
+        System.out.println("stopped " + millis + " ms after the call failed");
+        assertThat(millis).isLessThan(STOP_LIMIT.toMillis());
+        List<String> lines = CLUSTER.member(member).log().lines().toList();
+        // Only the lines of this run. Earlier runs wrote to the same file.
+        int start = lines.size() - 1;
+        while (start >= 0 && !lines.get(start).contains("ready to serve")) {
+            start--;
+        }
+        assertThat(lines.subList(start + 1, lines.size()))
+                .filteredOn(line -> line.contains("jangada: fatal: "))
+                .singleElement()
+                .asString()
+                .matches("\\S+Z ERROR jangada: fatal: " + message);
+    }
+}

@@ -1,0 +1,324 @@
+package io.jangada.e2e.limits;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+
+import io.jangada.client.CallException;
+import io.jangada.client.Client;
+import io.jangada.client.Operation;
+import io.jangada.client.Range;
+import io.jangada.e2e.support.DiskTempDirFactory;
+import io.jangada.e2e.support.JangadaCommand;
+import io.jangada.e2e.support.MetricsScraper;
+import io.jangada.e2e.support.TestProcess;
+import io.jangada.testing.server.StoreFiles;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+
+/** The heap and the resident memory of members that the launcher starts. */
+@Tag("long")
+final class MemoryBudgetIT {
+    private static final long MIB = 1 << 20;
+    private static final String HOLD = "--max-cluster-version=1";
+    private static final String SMALLEST = "--memory-budget-bytes=" + 256 * MIB;
+    private static final String READY = "ready to serve client requests";
+
+    @TempDir(factory = DiskTempDirFactory.class)
+    private Path folder;
+
+    private final List<Integer> ports = FreePorts.free(6);
+    private final List<TestProcess> processes = new ArrayList<>();
+    private final Client client =
+            Client.builder().endpoints(List.of(endpoint(0))).timeout(Duration.ofMinutes(1)).build();
+    private int starts;
+
+    @AfterEach
+    void stopAll() {
+        client.close();
+        processes.forEach(TestProcess::close);
+    }
+
+    @Test
+    void staysWithinTheDefaultBudgetUnderOverloadAndRestartsInOneJvm() throws IOException {
+        TestProcess member = ready(start(0, 1));
+        ByteString value = randomValue(1_100_000);
+        AtomicInteger acknowledged = new AtomicInteger();
+        try (Client once =
+                        Client.builder()
+                                .endpoints(List.of(endpoint(0)))
+                                .sessions(false)
+                                .timeout(Duration.ofMinutes(1))
+                                .build();
+                ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int i = 0; i < 250; i++) {
+                ByteString key = ByteString.copyFromUtf8("burst/" + i);
+                writers.execute(() -> {
+                    try {
+                        once.put(key, value);
+                        acknowledged.incrementAndGet();
+                    } catch (CallException rejected) {
+                        // The member may shed load, but must not run out of memory.
+                    }
+                });
+            }
+        }
+        assertThat(member.isAlive()).as(member.logTail()).isTrue();
+        assertThat(acknowledged).hasPositiveValue();
+        fill(250 - acknowledged.get(), value);
+        assertThat(peakResidentBytes(member)).isLessThan(512 * MIB);
+        assertThat(proc(member, "maps")).contains("/server/target/native/rocksdbjni-");
+
+        member.close();
+        member = ready(start(0, 1));
+        assertThat(heapMib(member)).isEqualTo(200);
+        assertThat(wasReplaced(member)).isFalse();
+        assertThat(count()).isGreaterThanOrEqualTo(250);
+    }
+
+    @Test
+    void takesTheBudgetFromTheLimitUnlessItIsConfigured() throws IOException {
+        limitMemory(1024);
+        TestProcess member = ready(start(0, 1));
+        assertThat(heapMib(member)).isEqualTo(472);
+        assertThat(wasReplaced(member)).isFalse();
+        member.close();
+
+        member = ready(start(0, 1, SMALLEST));
+        assertThat(heapMib(member)).isEqualTo(64);
+        assertThat(MetricsScraper.read(endpoint(0), "jangada_memory_budget_bytes"))
+                .isEqualTo(256 * MIB);
+        member.signal("TERM");
+        assertThat(member.awaitExit()).isZero();
+
+        limitMemory(128);
+        member = start(0, 1);
+        assertThat(member.awaitExit()).isEqualTo(JangadaCommand.NOT_STARTED);
+        assertThat(member.log()).contains("the memory limit of 134217728 bytes is too small");
+    }
+
+    @Test
+    @Tag("slow")
+    void storeInMemoryKeepsTheLargeHeapUntilItIsOnDisk() throws IOException {
+        limitMemory(1024);
+        TestProcess member =
+                ready(start(0, 1, SMALLEST, HOLD, "--quota-backend-bytes=" + (1L << 33)));
+        assertThat(heapMib(member)).isEqualTo(512);
+        assertThat(member.log())
+                .contains("--quota-backend-bytes is lowered to " + 512 * MIB * 2 / 5);
+        fill(1200, randomValue(100_000)); // twice the heap of the budget
+        member.close();
+
+        member = ready(start(0, 1, SMALLEST));
+        assertThat(heapMib(member)).isEqualTo(512);
+        Await.sparingly(
+                "the heap is given back",
+                () ->
+                        MetricsScraper.read(
+                                        endpoint(0), "jvm_memory_committed_bytes{area=\"heap\"}")
+                                < 200 * MIB);
+        assertThat(MetricsScraper.read(endpoint(0), "etcd_server_quota_backend_bytes"))
+                .isEqualTo(2048 * MIB);
+        member.close();
+
+        member = ready(start(0, 1, SMALLEST));
+        assertThat(heapMib(member)).isEqualTo(64);
+        assertThat(count()).isEqualTo(1200);
+    }
+
+    @Test
+    void memberThatHasCommittedNothingRestartsWithTheHeapOfItsBudget() {
+        TestProcess member = start(0, 2);
+        Await.until("the directory exists", () -> Files.exists(folder.resolve("m0/member/boots")));
+        member.close();
+
+        start(1, 2);
+        member = ready(start(0, 2));
+
+        assertThat(heapMib(member)).isEqualTo(200);
+    }
+
+    @Test
+    void newMemberGetsTheLargeHeapIfAnotherHoldsTheVersion() throws IOException {
+        limitMemory(1024);
+        TestProcess member = start(0, 2);
+        ready(start(1, 2, HOLD));
+        member.awaitLine("because another member keeps the cluster version at 1");
+        Await.until("a second start", () -> heapMib(member) == 512);
+        Await.sparingly("a write succeeds", this::tryWrite);
+    }
+
+    @Test
+    @Tag("slow")
+    void newMemberGetsTheLargeHeapIfItsStoreGrowsBeforeTheVersionRises() throws IOException {
+        limitMemory(1024);
+        start(1, 3, "-Xmx512m");
+        // A stopped member holds the version, and cannot tell the new one so.
+        TestProcess holder = ready(start(2, 3, "-Xmx256m", HOLD));
+        holder.close();
+        processes.remove(holder);
+        TestProcess member = ready(start(0, 3, SMALLEST));
+        assertThat(heapMib(member)).isEqualTo(64);
+        for (int i = 0; i < 80; i++) {
+            Await.sparingly("a write succeeds", this::tryWrite);
+        }
+        assertThat(member.log()).contains("is not on disk yet");
+        assertThat(heapMib(member)).isEqualTo(512);
+    }
+
+    @Test
+    @Tag("slow")
+    void memberThatJoinsAtVersion1GetsTheLargeHeapForItsSnapshot() throws IOException {
+        limitMemory(1024);
+        ready(start(0, 1, HOLD, "--snapshot-bytes=" + 16 * MIB, "--snapshot-catchup-entries=0"));
+        fill(1000, randomValue(100_000));
+        assertThat(client.addMember(List.of(peer(1)), true).member().learner()).isTrue();
+        TestProcess joiner = ready(start(1, 2, SMALLEST, "--initial-cluster-state=existing"));
+        assertThat(heapMib(joiner)).isEqualTo(512);
+    }
+
+    /** The log is still complete, so the member replays its entries of version 1 on the heap. */
+    @Test
+    @Tag("slow")
+    void memberGetsTheLargeHeapToRebuildACorruptStoreFromItsLog() throws IOException {
+        limitMemory(1024);
+        start(1, 2, "-Xmx256m");
+        TestProcess member = ready(start(0, 2, HOLD));
+        fill(300, randomValue(100_000));
+        member.close();
+        member = ready(start(0, 2));
+        Await.sparingly(
+                "the store is on disk",
+                () -> MetricsScraper.read(endpoint(0), "jangada_store_durable_index") > 0);
+        member.signal("TERM");
+        assertThat(member.awaitExit()).isZero();
+        StoreFiles.deleteManifest(folder.resolve("m0"));
+
+        member = ready(start(0, 2, SMALLEST));
+
+        assertThat(member.log()).contains("; moved it to ", "is not on disk yet");
+        assertThat(heapMib(member)).isEqualTo(512);
+        assertThat(count()).isEqualTo(300);
+    }
+
+    private boolean tryWrite() {
+        try {
+            client.put(ByteString.copyFromUtf8("k"), ByteString.copyFrom(new byte[1_000_000]));
+            return true;
+        } catch (CallException unavailable) {
+            assertThat(processes).allMatch(TestProcess::isAlive);
+            return false;
+        }
+    }
+
+    private static ByteString randomValue(int size) {
+        byte[] bytes = new byte[size];
+        new Random(1).nextBytes(bytes);
+        return ByteString.copyFrom(bytes);
+    }
+
+    private void fill(int keys, ByteString value) {
+        for (int i = 0; i < keys; i++) {
+            client.put(ByteString.copyFromUtf8("key/" + i), value);
+        }
+    }
+
+    private long count() {
+        return client.get(Operation.Get.of(Range.prefix("")).countingOnly()).count();
+    }
+
+    /** The launcher reads these files instead of the system's. */
+    private void limitMemory(long mib) throws IOException {
+        Path system = folder.resolve("system");
+        Files.writeString(
+                Files.createDirectories(system.resolve("proc/self")).resolve("cgroup"), "0::/\n");
+        Files.writeString(system.resolve("proc/meminfo"), "MemTotal: 16777216 kB\n");
+        Files.writeString(
+                Files.createDirectories(system.resolve("sys/fs/cgroup")).resolve("memory.max"),
+                mib * MIB + "\n");
+    }
+
+    /** Starts member {@code i} of {@code members}. A flag that starts with -X goes to the JVM. */
+    private TestProcess start(int i, int members, String... flags) {
+        List<String> options =
+                new ArrayList<>(
+                        List.of("-XX:TieredStopAtLevel=1", "-Djangada.stopAtEndOfInput=true"));
+        List<String> server = new ArrayList<>();
+        List.of(flags).forEach(flag -> (flag.startsWith("-X") ? options : server).add(flag));
+        List<String> cluster = new ArrayList<>();
+        for (int each = 0; each < members; each++) {
+            cluster.add("m" + each + "=" + peer(each));
+        }
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                "env",
+                                "JANGADA_SYSTEM_ROOT=" + folder.resolve("system"),
+                                "JANGADA_JAVA_OPTS=" + String.join(" ", options),
+                                JangadaCommand.launcher().toString(),
+                                "server",
+                                "--name=m" + i,
+                                "--data-dir=" + folder.resolve("m" + i),
+                                "--listen-client-urls=http://" + endpoint(i),
+                                "--advertise-client-urls=http://" + endpoint(i),
+                                "--listen-peer-urls=" + peer(i),
+                                "--initial-advertise-peer-urls=" + peer(i),
+                                "--initial-cluster=" + String.join(",", cluster)));
+        command.addAll(server);
+        processes.add(TestProcess.start(folder.resolve(starts++ + ".log"), command));
+        return processes.getLast();
+    }
+
+    private static TestProcess ready(TestProcess member) {
+        member.awaitLine(READY);
+        return member;
+    }
+
+    private String endpoint(int i) {
+        return "127.0.0.1:" + ports.get(2 * i);
+    }
+
+    private String peer(int i) {
+        return "http://127.0.0.1:" + ports.get(2 * i + 1);
+    }
+
+    /** The heap of the JVM that the process runs now. */
+    private static long heapMib(TestProcess member) {
+        return lastNumber("max-heap-bytes=([0-9]+)", member.log()) / MIB;
+    }
+
+    private static long peakResidentBytes(TestProcess member) throws IOException {
+        return lastNumber("VmHWM:\\s*([0-9]+) kB", proc(member, "status")) << 10;
+    }
+
+    private static long lastNumber(String regex, String text) {
+        return Long.parseLong(
+                Pattern.compile(regex).matcher(text).results().toList().getLast().group(1));
+    }
+
+    /** Only the second JVM of a process has this option. */
+    private static boolean wasReplaced(TestProcess member) throws IOException {
+        return proc(member, "cmdline").contains("ExplicitGCInvokesConcurrent");
+    }
+
+    private static String proc(TestProcess member, String file) throws IOException {
+        return Files.readString(Path.of("/proc/" + member.pid(), file));
+    }
+}

@@ -1,0 +1,90 @@
+package io.jangada.e2e.support;
+
+import io.jangada.client.cli.CommandRunner;
+import io.jangada.client.cli.text.CommandConsole;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The commands that start the packaged program, and its exit statuses. */
+public final class JangadaCommand {
+    /** The exit status of a member that stopped because of a disk failure or a broken invariant. */
+    public static final int HALTED = 2;
+
+    /** The exit status of a member that could not be started. */
+    public static final int NOT_STARTED = 1;
+
+    /** The folder with the server's jar and its {@code lib}. */
+    static final Path SERVER_BUILD = Path.of("../server/target").toAbsolutePath().normalize();
+
+    private JangadaCommand() {}
+
+    /**
+     * Returns the command {@code jangada server} with JVM flags for a small, quick start. Append
+     * the server's flags.
+     */
+    public static List<String> server() {
+        return server(MemberAotCache.flags());
+    }
+
+    public static List<String> server(List<String> options) {
+        return main(classPath(), options, "server");
+    }
+
+    /**
+     * Runs an offline command, such as {@code verify}, to its end. Its log goes into the folder.
+     */
+    public static TestProcess.ExitResult runTool(Path folder, String... arguments) {
+        return TestProcess.run(folder, tool(MemberAotCache.flags(), arguments));
+    }
+
+    /** Runs a client command in this JVM, which saves the start of another one. */
+    public static TestProcess.ExitResult runClient(String... arguments) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        CommandConsole console =
+                new CommandConsole(new ByteArrayInputStream(new byte[0]), out, out);
+        int status = CommandRunner.run(List.of(arguments), Map.of(), console);
+        return new TestProcess.ExitResult(out.toString(StandardCharsets.UTF_8), status);
+    }
+
+    /** Returns an offline command, such as {@code verify}, with these JVM options. */
+    public static List<String> tool(List<String> options, String... arguments) {
+        return main(classPath(), options, arguments);
+    }
+
+    /** Returns the command that runs the server module of any build with these arguments. */
+    static List<String> main(String classPath, List<String> options, String... arguments) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        command.add("-XX:CompileThresholdScaling=5"); // most startup code runs only once
+        // The JVM is slow to compile the methods whose profiles are in an AOT cache.
+        command.addAll(
+                List.of(
+                        "-XX:+UnlockDiagnosticVMOptions",
+                        "-XX:-AOTRecordTraining",
+                        "-XX:-AOTReplayTraining"));
+        command.add("--enable-native-access=ALL-UNNAMED");
+        command.add("--sun-misc-unsafe-memory-access=allow");
+        command.add(EngineLibrary.OPTION);
+        command.addAll(options);
+        command.add("-Djangada.stopAtEndOfInput=true");
+        command.addAll(List.of("-cp", classPath, "io.jangada.server.Main"));
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    /** Returns the launcher script in the repository's root. */
+    public static Path launcher() {
+        return Path.of("..", "jangada").toAbsolutePath().normalize();
+    }
+
+    private static String classPath() {
+        return SERVER_BUILD + "/*:" + SERVER_BUILD.resolve("lib") + "/*";
+    }
+}

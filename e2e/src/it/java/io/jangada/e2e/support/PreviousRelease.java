@@ -1,0 +1,109 @@
+package io.jangada.e2e.support;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.testing.Tools;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The server of an earlier release, built from this repository's history. Its jars are kept under
+ * the root's {@code target}, so a clone builds them once.
+ */
+public enum PreviousRelease {
+    V0_4_0("0.4.0", "fb7e8d82a4036cdaa0525f030342b286383110da"),
+    V0_5_0("0.5.0", "7651c052f323c4c9904d56a79e63e76ce2f1923a"),
+    V0_6_0("0.6.0", "aa6ff5507c7059882deef6984a14a6ffcc79ab3b");
+
+    /** With a version appended, names a built checkout to use instead of building one. */
+    private static final String PROPERTY = "jangada.release.";
+
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(15);
+
+    private final String version;
+    private final String commit;
+    private final String jar;
+
+    PreviousRelease(String version, String commit) {
+        this.version = version;
+        this.commit = commit;
+        this.jar = "server-" + version + ".jar";
+    }
+
+    public String version() {
+        return version;
+    }
+
+    /** Returns the directory with the server's jar and {@code lib}, and builds them if needed. */
+    private Path jars() {
+        String checkout = System.getProperty(PROPERTY + version);
+        if (checkout != null) {
+            return Path.of(checkout, "server", "target").toAbsolutePath();
+        }
+        Path cache = ROOT.resolve("target").resolve("release-" + commit);
+        return SharedArtifact.buildOnce(cache, this::build);
+    }
+
+    /** Returns the command that runs {@code jangada ARGUMENTS} of this release. */
+    public List<String> command(String... arguments) {
+        Path jars = jars();
+        assertThat(jars.resolve(jar)).as("the server of Jangada %s", version).isRegularFile();
+        String classPath = jars.resolve(jar) + ":" + jars.resolve("lib") + "/*";
+        return JangadaCommand.main(classPath, List.of(), arguments);
+    }
+
+    private Path build(Path work) throws IOException {
+        Tools.require("git");
+        Tools.require("mvn");
+        Path sources = Files.createDirectory(work.resolve("sources"));
+        String archive = work.resolve("sources.tar").toString();
+        run(
+                work,
+                "cannot read Jangada %s (commit %s) from this repository's history; fetch it with `git fetch --unshallow`, or name a built checkout with -D%s=DIR"
+                        .formatted(version, commit, PROPERTY + version),
+                List.of("git", "-C", ROOT.toString(), "archive", "--output", archive, commit));
+        run(
+                work,
+                "cannot unpack " + archive,
+                List.of("tar", "-xf", archive, "-C", sources.toString()));
+        run(work, "cannot build Jangada " + version, maven(sources));
+
+        Path built = sources.resolve("server").resolve("target");
+        Path jars = Files.createDirectory(work.resolve("jars"));
+        Files.move(built.resolve(jar), jars.resolve(jar));
+        Files.move(built.resolve("lib"), jars.resolve("lib"));
+        return jars;
+    }
+
+    private static List<String> maven(Path sources) {
+        return List.of(
+                "env",
+                "JAVA_HOME=" + System.getProperty("java.home"),
+                "MAVEN_OPTS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
+                "mvn",
+                "--file=" + sources.resolve("pom.xml"),
+                "--batch-mode",
+                "--no-transfer-progress",
+                "--projects=server",
+                "--also-make",
+                "-Dmaven.test.skip=true",
+                "-Dxlint=-Xlint:none",
+                "-Derrorprone=-Xlint:none",
+                "package");
+    }
+
+    private static void run(Path work, String failure, List<String> command) throws IOException {
+        try (TestProcess process =
+                TestProcess.start(Files.createTempFile(work, "step", ".log"), command)) {
+            process.closeInput();
+            if (process.awaitExit(BUILD_TIMEOUT) != 0) {
+                throw new AssertionError(failure + "\n" + process.logTail());
+            }
+        }
+    }
+}

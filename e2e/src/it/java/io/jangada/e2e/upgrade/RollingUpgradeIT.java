@@ -1,0 +1,377 @@
+package io.jangada.e2e.upgrade;
+
+import static io.jangada.e2e.support.PreviousRelease.V0_4_0;
+import static io.jangada.e2e.support.PreviousRelease.V0_5_0;
+import static io.jangada.e2e.support.PreviousRelease.V0_6_0;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.client.CallException;
+import io.jangada.client.Client;
+import io.jangada.client.VersionedStatus;
+import io.jangada.node.ClusterVersion;
+import io.jangada.server.etcd.state.ReportedVersions;
+import io.jangada.e2e.membership.JoiningMember;
+import io.jangada.e2e.support.EndToEndCluster;
+import io.jangada.e2e.support.JangadaCommand;
+import io.jangada.e2e.support.MetricsScraper;
+import io.jangada.e2e.support.PreviousRelease;
+import io.jangada.e2e.support.TestProcess;
+import io.jangada.testing.Await;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.ThrowingConsumer;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Upgrades three members of each real earlier release one at a time, under load. One goes back.
+ * Each release costs a build, so all but the last are slow tests.
+ */
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("long")
+final class RollingUpgradeIT {
+    private static final String HOLD = "--max-cluster-version=" + ClusterVersion.INITIAL;
+    private static final String REQUEST_LIMIT = "--max-request-bytes=8000000";
+    private static final int PREVIOUS_VALUE_BYTES_MAX = 3_990_000;
+    private static final int LARGE_VALUE_BYTES = 5_000_000;
+
+    /** Members take a snapshot after about fifty writes, and keep no log before it. */
+    private final EndToEndCluster cluster =
+            EndToEndCluster.of("--snapshot-bytes=8192", "--snapshot-catchup-entries=0");
+
+    private final List<String> server = JangadaCommand.server();
+
+    private final Client client = cluster.client().withTimeout(Await.TIMEOUT);
+
+    /**
+     * The cluster version rises and the stores move to disk when the hold is lifted, and 0.4.0 is
+     * then refused.
+     */
+    @Test
+    @Tag("slow")
+    void upgradesFrom040AndGoesBackUntilTheVersionRises() throws Throwable {
+        runUnderLoad(
+                V0_4_0,
+                workload -> {
+                    mixReleases(V0_4_0, workload);
+                    finishWithTheHold(workload);
+                    goBackTo(V0_4_0, workload);
+                    liftTheHold(workload);
+                    refuse040();
+                });
+    }
+
+    @Test
+    void upgradesFrom060AndGoesBack() throws Throwable {
+        upgradeAndGoBack(V0_6_0);
+    }
+
+    @Test
+    void newMemberImportsASnapshotOf060() throws Throwable {
+        importASnapshotOf(V0_6_0);
+    }
+
+    @Test
+    @Tag("slow")
+    void upgradesFrom050AndGoesBack() throws Throwable {
+        upgradeAndGoBack(V0_5_0);
+    }
+
+    @Test
+    @Tag("slow")
+    void newMemberImportsASnapshotOf050() throws Throwable {
+        importASnapshotOf(V0_5_0);
+    }
+
+    private void upgradeAndGoBack(PreviousRelease previous) throws Throwable {
+        runUnderLoad(
+                previous,
+                workload -> {
+                    awaitStoresOnDisk();
+                    mixReleases(previous, workload);
+                    stop(2);
+                    startNew(2);
+                    goBackTo(previous, workload);
+                    stop(1);
+                    startNew(1);
+                    assertClusterVersion(2);
+                    workload.sendOtherCommands(1);
+                    workload.assertSameHashes();
+                });
+    }
+
+    /** Only a member with an empty log imports a snapshot, so no upgraded member does. */
+    private void importASnapshotOf(PreviousRelease previous) throws Throwable {
+        runUnderLoad(
+                previous,
+                workload -> {
+                    awaitStoresOnDisk();
+                    workload.sendOtherCommands(0);
+                    long index = status(cluster.awaitLeader()).status().raftIndex();
+                    for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
+                        awaitLogCompactedBeyond(member, index);
+                    }
+                    joinByImport();
+                });
+    }
+
+    private void joinByImport() {
+        try (JoiningMember joiner = new JoiningMember("new", cluster.directory())) {
+            var _ = joiner.add(client, false);
+            joiner.start(cluster.initialCluster());
+            joiner.awaitServing();
+            assertThat(joiner.log()).contains("imported the snapshot");
+
+            long revision = cluster.client(0).put("joined", "v").header().revision();
+            joiner.awaitServing(); // Its linearizable read waits for that revision.
+            try (Client joined = Client.builder().endpoints(List.of(joiner.endpoint())).build()) {
+                assertThat(
+                                joined.withTimeout(Await.TIMEOUT)
+                                        .maintenance()
+                                        .hashKv(joiner.endpoint(), revision)
+                                        .value())
+                        .isEqualTo(
+                                client.maintenance().hashKv(cluster.endpoint(0), revision).value());
+            }
+        }
+    }
+
+    @SuppressWarnings("SystemOut")
+    private void runUnderLoad(PreviousRelease previous, ThrowingConsumer<UpgradeWorkload> steps)
+            throws Throwable {
+        try {
+            cluster.startAll(previous.command("server"));
+            try (UpgradeWorkload workload = new UpgradeWorkload(cluster)) {
+                steps.accept(workload);
+                workload.stopAndAudit();
+                System.out.println(workload.summary());
+            }
+        } catch (AssertionError | RuntimeException failed) {
+            cluster.showLogs();
+            throw failed;
+        } finally {
+            cluster.shutDown();
+        }
+    }
+
+    /** Leaves m0 and m1 on this build, and m2 on the previous release. */
+    private void mixReleases(PreviousRelease previous, UpgradeWorkload workload) {
+        workload.sendOtherCommands(0);
+
+        // A new member installs a snapshot of an old one, and follows an old leader.
+        stopUntilItNeedsASnapshot(0);
+        startNew(0);
+        assertThat(metric(0, "jangada_snapshots_restored_total")).isPositive();
+        assertThat(status(0).jangadaVersion()).isEqualTo(ReportedVersions.JANGADA);
+        assertThat(status(1).jangadaVersion())
+                .isEqualTo(previous == V0_4_0 ? "" : previous.version());
+        moveLeaderTo(1);
+        workload.sendOtherCommands(0);
+        workload.assertSameHashes();
+
+        // An old member installs a snapshot of a new one, and follows a new leader.
+        stop(1);
+        startNew(1);
+        stopUntilItNeedsASnapshot(2);
+        startPrevious(previous, 2);
+        assertThat(metric(2, "jangada_snapshots_restored_total")).isPositive();
+        moveLeaderTo(0);
+        workload.sendOtherCommands(2);
+        workload.assertSameHashes();
+    }
+
+    /** The old members hold the version, until the last one is replaced by one with the flag. */
+    private void finishWithTheHold(UpgradeWorkload workload) {
+        cluster.member(0)
+                .awaitLine("stays at 1: m2 (" + Long.toHexString(id(2)) + ") runs release 0.4.0");
+        putLargeValue(0, PREVIOUS_VALUE_BYTES_MAX);
+        assertThatThrownBy(() -> putLargeValue(0, LARGE_VALUE_BYTES))
+                .hasMessageContaining("too large");
+        workload.sendOtherCommands(1);
+        workload.assertSameHashes();
+
+        stop(2);
+        startNew(2, HOLD);
+        workload.sendOtherCommands(2);
+        assertClusterVersion(ClusterVersion.INITIAL);
+    }
+
+    /** The previous release reads the log, the snapshots and a backup that this build wrote. */
+    private void goBackTo(PreviousRelease previous, UpgradeWorkload workload) throws IOException {
+        moveLeaderTo(1);
+        workload.sendOtherCommands(1);
+        awaitNewSnapshot(1);
+        Path backup = cluster.directory().resolve("backup");
+        try (OutputStream out = Files.newOutputStream(backup)) {
+            client.snapshot(cluster.endpoint(1), Await.TIMEOUT, (blob, _) -> blob.writeTo(out));
+        }
+        stop(1);
+        assertSucceeds(previous.command("snapshot", "status", backup.toString()));
+        // A member replaces a snapshot that it cannot read, so its start alone would prove nothing.
+        assertSucceeds(previous.command("verify", cluster.data(1).toString()));
+
+        startPrevious(previous, 1);
+        moveLeaderTo(1);
+        workload.sendOtherCommands(0);
+        workload.assertSameHashes();
+    }
+
+    private void liftTheHold(UpgradeWorkload workload) {
+        stop(1);
+        startNew(1);
+        workload.sendOtherCommands(1);
+        assertClusterVersion(ClusterVersion.INITIAL);
+        for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
+            assertThat(cluster.data(member).resolve("store/engine-1")).doesNotExist();
+        }
+
+        stop(2);
+        startNew(2);
+        awaitStoresOnDisk();
+        cluster.member(0).awaitLine("the cluster version rose from 1 to 2");
+        putLargeValue(0, LARGE_VALUE_BYTES);
+        workload.sendOtherCommands(1);
+        workload.assertSameHashes();
+    }
+
+    /** Release 0.4.0 neither runs on a member's data nor joins, and it damages nothing. */
+    private void refuse040() {
+        awaitNewSnapshot(2);
+        stop(2);
+        TestProcess.ExitResult refused =
+                TestProcess.run(
+                        cluster.directory(),
+                        cluster.command(2, cluster.data(2), V0_4_0.command("server")));
+        assertThat(refused.status())
+                .as(refused.out())
+                .isIn(JangadaCommand.NOT_STARTED, JangadaCommand.HALTED);
+        startNew(2);
+        assertClusterVersion(ClusterVersion.LATEST);
+
+        try (JoiningMember joiner = new JoiningMember("old", cluster.directory())) {
+            long id = joiner.add(client, true).id();
+            joiner.start(V0_4_0.command("server"), cluster.initialCluster());
+            String reason =
+                    "member %x is too old: the cluster is at version 2, but release 0.4.0 supports only cluster version 1"
+                            .formatted(id);
+            joiner.program().awaitLine(reason);
+            cluster.member(cluster.awaitLeader()).awaitLine(reason);
+        }
+    }
+
+    /** Writes a value of this size and deletes it, so that it does not stay in every snapshot. */
+    private void putLargeValue(int member, int bytes) {
+        Client through = client.pinnedTo(cluster.endpoint(member));
+        through.put("large", "x".repeat(bytes));
+        through.delete("large");
+    }
+
+    private void awaitStoresOnDisk() {
+        for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
+            int i = member;
+            Await.sparingly(
+                    "the version rises on m" + i,
+                    () -> status(i).clusterVersion() == ClusterVersion.LATEST);
+            // A member that was behind receives a store on disk as a snapshot, and moves none.
+            Await.sparingly(
+                    "the store of m" + i + " is on disk",
+                    () -> metric(i, "jangada_store_on_disk") == 1);
+        }
+    }
+
+    private void awaitNewSnapshot(int member) {
+        long applied = status(member).status().raftAppliedIndex();
+        Await.sparingly(
+                "m" + member + " takes a snapshot",
+                () -> metric(member, "jangada_snapshot_index") > applied);
+    }
+
+    private void stop(int member) {
+        cluster.member(member).signal("TERM");
+        cluster.member(member).awaitExit();
+        cluster.awaitLeader(EndToEndCluster.others(member));
+    }
+
+    private void stopUntilItNeedsASnapshot(int member) {
+        stop(member);
+        int leader = cluster.awaitLeader(EndToEndCluster.others(member));
+        long index = status(leader).status().raftIndex();
+        for (int other : EndToEndCluster.others(member)) {
+            awaitLogCompactedBeyond(other, index);
+        }
+    }
+
+    private void awaitLogCompactedBeyond(int member, long index) {
+        Await.sparingly(
+                "m" + member + " compacts its log",
+                () -> metric(member, "jangada_log_first_index") > index + 1);
+    }
+
+    private void startNew(int member, String... flags) {
+        List<String> command =
+                new ArrayList<>(cluster.command(member, cluster.data(member), server));
+        command.add(REQUEST_LIMIT);
+        command.addAll(List.of(flags));
+        start(member, command);
+    }
+
+    private void startPrevious(PreviousRelease previous, int member) {
+        start(member, cluster.command(member, cluster.data(member), previous.command("server")));
+    }
+
+    private void start(int member, List<String> command) {
+        cluster.start(member, command);
+        cluster.awaitServing(member);
+    }
+
+    private void moveLeaderTo(int member) {
+        long id = id(member);
+        Await.sparingly(
+                "m" + member + " leads",
+                () -> {
+                    int leader = cluster.awaitLeader();
+                    if (leader == member) {
+                        return true;
+                    }
+                    try {
+                        cluster.client(leader).moveLeader(id);
+                    } catch (CallException retried) {
+                        // A transfer to a member that is still catching up times out.
+                    }
+                    return false;
+                });
+    }
+
+    private void assertClusterVersion(int expected) {
+        for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
+            assertThat(status(member).clusterVersion()).as("m%d", member).isEqualTo(expected);
+        }
+    }
+
+    private void assertSucceeds(List<String> command) {
+        TestProcess.ExitResult result = TestProcess.run(cluster.directory(), command);
+        assertThat(result.status()).as(result.out()).isZero();
+    }
+
+    private long id(int member) {
+        return status(member).status().header().memberId();
+    }
+
+    private VersionedStatus status(int member) {
+        return client.versionedStatus(cluster.endpoint(member));
+    }
+
+    private long metric(int member, String name) {
+        return MetricsScraper.read(cluster.endpoint(member), name);
+    }
+}

@@ -1,5 +1,0 @@
-/** Backup and restore. */
-@NullMarked
-package io.jangada.server.it.backup;
-
-import org.jspecify.annotations.NullMarked;

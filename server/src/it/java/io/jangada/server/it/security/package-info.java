@@ -1,5 +1,0 @@
-/** TLS, users and tokens. */
-@NullMarked
-package io.jangada.server.it.security;
-
-import org.jspecify.annotations.NullMarked;

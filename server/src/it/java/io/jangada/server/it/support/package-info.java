@@ -1,5 +1,0 @@
-/** Clusters of real processes, their clients, and the tools that inject faults. */
-@NullMarked
-package io.jangada.server.it.support;
-
-import org.jspecify.annotations.NullMarked;
