@@ -2,7 +2,7 @@ package io.jangada.server.archive;
 
 import io.jangada.node.Clock;
 import io.jangada.node.Part;
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 

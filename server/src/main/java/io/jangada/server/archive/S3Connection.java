@@ -1,6 +1,6 @@
 package io.jangada.server.archive;
 
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 

@@ -16,7 +16,7 @@ import io.jangada.server.archive.TimelineReport;
 import io.jangada.server.backup.StoreBackupHeader;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.etcd.state.ReportedVersions;
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

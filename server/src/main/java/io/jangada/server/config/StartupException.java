@@ -1,6 +1,6 @@
 package io.jangada.server.config;
 
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.transport.internal.text.ExceptionMessages;
 import io.jangada.server.log.OsErrorAdvice;
 
 import org.jspecify.annotations.Nullable;

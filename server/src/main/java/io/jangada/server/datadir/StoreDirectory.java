@@ -14,7 +14,7 @@ import io.jangada.rocksdb.RocksDbDirectory;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.legacy.ConversionLog;
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.transport.internal.text.ExceptionMessages;
 import io.jangada.server.memory.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;

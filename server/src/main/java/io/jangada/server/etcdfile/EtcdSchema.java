@@ -5,6 +5,9 @@ package io.jangada.server.etcdfile;
  * bytes, big-endian.
  */
 public final class EtcdSchema {
+    /** The storage version of etcd that backups and the status of a member report. */
+    public static final String REPORTED_VERSION = "3.6.0";
+
     /** Keys are {@code etcdserverpb.AlarmMember} messages, and values are empty. */
     public static final String ALARM_BUCKET = "alarm";
 

@@ -9,8 +9,7 @@ import io.jangada.server.backup.RestoreSource;
 import io.jangada.server.backup.SnapshotStatus;
 import io.jangada.server.bbolt.BboltReader;
 import io.jangada.server.bbolt.DamagedFileException;
-import io.jangada.server.etcd.state.ReportedVersions;
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -213,7 +212,7 @@ public final class EtcdSnapshotFile implements RestoreSource {
         if (contents.isJangadaBackup()) {
             // The same columns and meanings as for a backup in Jangada's own format.
             return new SnapshotStatus(
-                    contents.hash(), revision(), keys(), fileBytes, ReportedVersions.STORAGE);
+                    contents.hash(), revision(), keys(), fileBytes, EtcdSchema.REPORTED_VERSION);
         }
         String version = contents.storageVersion();
         long keys =

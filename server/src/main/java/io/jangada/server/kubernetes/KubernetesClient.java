@@ -7,7 +7,7 @@ import com.google.gson.JsonParser;
 
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.StatefulSetConfig;
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,7 +5,7 @@ import io.jangada.server.backup.BackupStream;
 import io.jangada.server.etcd.state.BackupPolicy;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.SnapshotRetention;
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.jangada.server.log;
 
+import io.jangada.transport.internal.text.ExceptionMessages;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;

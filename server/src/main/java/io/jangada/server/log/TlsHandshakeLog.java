@@ -1,5 +1,6 @@
 package io.jangada.server.log;
 
+import io.jangada.transport.internal.text.ExceptionMessages;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;

@@ -5,7 +5,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.datadir.StoreDirectory;
 import io.jangada.server.legacy.LegacyHeap;
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.transport.internal.text.ExceptionMessages;
 import io.jangada.server.memory.HeapSizing;
 import io.jangada.server.memory.JvmRestart;
 import io.jangada.server.memory.MemoryBudget;

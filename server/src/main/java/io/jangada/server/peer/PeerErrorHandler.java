@@ -1,7 +1,7 @@
 package io.jangada.server.peer;
 
 import io.grpc.Status;
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.transport.internal.text.ExceptionMessages;
 import io.jangada.server.log.TlsHandshakeLog;
 import io.jangada.server.log.UserText;
 import io.netty.channel.Channel;

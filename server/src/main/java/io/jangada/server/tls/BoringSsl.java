@@ -1,6 +1,6 @@
 package io.jangada.server.tls;
 
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.transport.internal.text.ExceptionMessages;
 import io.jangada.tls.Tls;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSsl;

@@ -2,7 +2,7 @@ package io.jangada.server.tls;
 
 import com.google.common.base.Throwables;
 
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.transport.internal.text.ExceptionMessages;
 import io.jangada.tls.Tls;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSslCertificateException;

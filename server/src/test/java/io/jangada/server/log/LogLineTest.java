@@ -1,5 +1,6 @@
 package io.jangada.server.log;
 
+import io.jangada.transport.internal.text.ExceptionMessages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.jangada.raft.ServerId;
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.transport.internal.text.ExceptionMessages;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.server.peer.PeerEndpoints;

@@ -11,7 +11,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.state.EtcdError;
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.crypto.bcrypt.BCrypt;

@@ -18,7 +18,7 @@ import io.jangada.server.etcd.state.BackupPolicy;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.etcd.state.ServerStateMachine.ServerSnapshot;
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.transport.internal.text.ExceptionMessages;
 import io.jangada.server.memory.HeapCost;
 import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.memory.Reservation;

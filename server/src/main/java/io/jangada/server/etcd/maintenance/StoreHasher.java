@@ -9,7 +9,7 @@ import io.jangada.node.ImageOutcome;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ServerStateMachine.ServerSnapshot;
-import io.jangada.server.log.ExceptionMessages;
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;

@@ -1,5 +1,7 @@
 package io.jangada.server.etcd.state;
 
+import io.jangada.server.etcdfile.EtcdSchema;
+
 /**
  * Jangada's version and the etcd version that the server reports. The latter is a plain version
  * number, because clients use it to decide which requests to send.
@@ -10,7 +12,7 @@ public final class ReportedVersions {
 
     public static final String SERVER = "3.6.5";
     public static final String CLUSTER = "3.6.0";
-    public static final String STORAGE = "3.6.0";
+    public static final String STORAGE = EtcdSchema.REPORTED_VERSION;
 
     /** The body of {@code /version}. */
     public static final String JSON =

@@ -1,4 +1,4 @@
-package io.jangada.server.log;
+package io.jangada.transport.internal.text;
 
 import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
@@ -145,11 +145,13 @@ public final class ExceptionMessages {
         }
         // The message of these is only a path, a host name or the name of a memory area.
         return switch (thrown) {
-            case NoSuchFileException _ -> message + ": no such file or directory";
-            case AccessDeniedException _ -> message + ": permission denied";
+            case NoSuchFileException missing -> message + ": no such file or directory";
+            case AccessDeniedException denied -> message + ": permission denied";
             case FileSystemException file when file.getReason() == null -> message + ": " + kind;
-            case UnknownHostException _, VirtualMachineError _, LinkageError _ ->
-                    kind + ": " + message;
+            case UnknownHostException host -> kind + ": " + message;
+case VirtualMachineError error -> kind + ": " + message;
+case LinkageError error -> kind + ": " + message;
+
             default -> withoutClassNames(message);
         };
     }
