@@ -122,6 +122,7 @@
       <dependency><groupId>io.jangada</groupId><artifactId>spring</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>examples</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.jangada</groupId><artifactId>backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>web</artifactId><version>${project.version}</version></dependency>
@@ -360,6 +361,7 @@
         <module>examples</module>
         <module>web</module>
         <module>playground</module>
+        <module>backup</module>
         <module>server</module>
         <module>e2e</module>
         <module>bench</module>

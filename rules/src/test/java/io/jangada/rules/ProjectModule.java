@@ -32,6 +32,7 @@ enum ProjectModule {
     CLIENT,
     WEB,
     PLAYGROUND,
+    BACKUP,
     SERVER,
     BENCH,
     SIM;
@@ -54,7 +55,8 @@ enum ProjectModule {
             case SPRING -> Set.of(MICROMETER);
             case EXAMPLES -> Set.of(EMBEDDED, CLIENT);
             case CLIENT -> Set.of(API, TLS);
-            case SERVER -> Set.of(DATABASE, ROCKSDB, EMBEDDED, API, WEB);
+            case BACKUP -> Set.of(DATABASE, EMBEDDED, API);
+            case SERVER -> Set.of(BACKUP, ROCKSDB, WEB);
             case PLAYGROUND -> Set.of(SIM, WEB);
             case BENCH -> Set.of(SERVER, CLIENT);
             case SIM -> Set.of(DATABASE, CLIENT);

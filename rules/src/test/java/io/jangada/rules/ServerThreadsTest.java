@@ -1,5 +1,7 @@
 package io.jangada.rules;
 
+import com.tngtech.archunit.lang.ArchRule;
+
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -11,37 +13,40 @@ final class ServerThreadsTest {
     void onlyListedServerClassesStartThreads() {
         List<String> starters =
                 List.of(
-                        "schedule.Scheduler",
+                        "server.schedule.Scheduler",
                         // Pools that serve calls.
-                        "http.HttpServer",
-                        "etcd.auth.PasswordHasher",
-                        "etcd.rpc.StoreReaders",
-                        "etcd.watch.WatchDispatcher",
-                        "audit.AuditLog",
-                        "peer.HostLookup",
+                        "server.http.HttpServer",
+                        "server.etcd.auth.PasswordHasher",
+                        "server.etcd.rpc.StoreReaders",
+                        "server.etcd.watch.WatchDispatcher",
+                        "server.audit.AuditLog",
+                        "server.peer.HostLookup",
                         // Steps of one call, as asynchronous stages of a future.
-                        "archive.S3Connection",
-                        "console.PeerReports",
-                        "etcd.maintenance.MaintenanceService",
-                        "etcd.session.SessionService",
-                        "streaming.PieceWriter",
+                        "backup.archive.S3Connection",
+                        "server.console.PeerReports",
+                        "server.etcd.maintenance.MaintenanceService",
+                        "server.etcd.session.SessionService",
+                        "server.streaming.PieceWriter",
                         // Threads of the process, which precede or outlive a member.
-                        "cli.ServerCommand",
-                        "datadir.StoreDirectory",
-                        "log.LogWriter",
-                        "legacy.LegacyHeap",
-                        "member.MemberSupervisor",
-                        "member.OutOfMemoryGuard",
-                        "memory.JvmRestart",
-                        "systemd.SystemdNotifier",
+                        "server.cli.ServerCommand",
+                        "server.datadir.StoreDirectory",
+                        "server.log.LogWriter",
+                        "server.legacy.LegacyHeap",
+                        "server.member.MemberSupervisor",
+                        "server.member.OutOfMemoryGuard",
+                        "server.memory.JvmRestart",
+                        "server.systemd.SystemdNotifier",
                         // Other commands.
-                        "cli.DemoCommand",
-                        "cli.ScratchDirectory",
-                        "datadir.StoreInspection",
-                        "Training",
-                        "TrainingClients");
-        ArchitectureRules.noThreadsExcept(
-                        Set.copyOf(starters.stream().map("io.jangada.server."::concat).toList()))
-                .check(ProjectModule.SERVER.classes());
+                        "server.cli.DemoCommand",
+                        "server.cli.ScratchDirectory",
+                        "server.datadir.StoreInspection",
+                        "server.Training",
+                        "server.TrainingClients");
+        ArchRule rule =
+                ArchitectureRules.noThreadsExcept(
+                        Set.copyOf(starters.stream().map("io.jangada."::concat).toList()));
+        for (ProjectModule module : List.of(ProjectModule.BACKUP, ProjectModule.SERVER)) {
+            rule.check(module.classes());
+        }
     }
 }

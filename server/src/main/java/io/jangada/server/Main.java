@@ -13,9 +13,9 @@ import io.jangada.server.cli.SnapshotCommand;
 import io.jangada.server.cli.VerifyCommand;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.etcd.state.ReportedVersions;
-import io.jangada.transport.internal.text.ExceptionMessages;
 import io.jangada.server.member.ProcessTerminator;
 import io.jangada.server.memory.MemoryBudget;
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -7,8 +7,7 @@
  *   <li>{@link io.jangada.server.cli}: the commands, including the offline tools
  *   <li>{@link io.jangada.server.config}: flags and the configuration file
  *   <li>{@link io.jangada.server.member}: wires, starts and stops one member
- *   <li>{@link io.jangada.server.datadir} and {@link io.jangada.server.backup}: the data directory
- *       and backup files
+ *   <li>{@link io.jangada.server.datadir}: the data directory
  *   <li>{@link io.jangada.server.frontend} and {@link io.jangada.server.http}: the client ports
  *   <li>{@link io.jangada.server.admission}: overload protection
  *   <li>{@link io.jangada.server.grpc}: gRPC on those ports

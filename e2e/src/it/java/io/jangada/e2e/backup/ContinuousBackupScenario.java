@@ -4,19 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.jangada.backup.BackupFile;
 import io.jangada.client.CallException;
 import io.jangada.client.KeyValue;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.database.Database;
-import io.jangada.node.Image;
-import io.jangada.node.Loader;
-import io.jangada.raft.Bytes;
-import io.jangada.server.backup.BackupFile;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.MetricsScraper;
 import io.jangada.e2e.support.TestProcess.ExitResult;
+import io.jangada.node.Image;
+import io.jangada.node.Loader;
+import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
 
 import java.io.IOException;

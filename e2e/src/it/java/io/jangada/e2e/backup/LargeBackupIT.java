@@ -7,21 +7,21 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.google.protobuf.ByteString;
 
 import io.jangada.api.mvccpb.KeyValue;
+import io.jangada.backup.BackupStream;
+import io.jangada.backup.HashingStream;
+import io.jangada.backup.bbolt.BboltWriter;
+import io.jangada.backup.bbolt.BboltWriter.Bucket;
+import io.jangada.backup.bbolt.BboltWriter.Entry;
+import io.jangada.backup.etcdfile.RevisionKey;
 import io.jangada.client.BackupFormat;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.Operation;
-import io.jangada.raft.Bytes;
-import io.jangada.server.backup.BackupStream;
-import io.jangada.server.backup.HashingStream;
-import io.jangada.server.bbolt.BboltWriter;
-import io.jangada.server.bbolt.BboltWriter.Bucket;
-import io.jangada.server.bbolt.BboltWriter.Entry;
-import io.jangada.server.etcdfile.RevisionKey;
 import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.e2e.support.TestProcess.ExitResult;
+import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 

@@ -85,7 +85,11 @@ final class RevertFromBackupIT {
                 () ->
                         Pattern.compile("to revision (\\d+)")
                                 .matcher(
-                                        JangadaCommand.runTool(folder, "backup", "list", "--from=" + target)
+                                        JangadaCommand.runTool(
+                                                        folder,
+                                                        "backup",
+                                                        "list",
+                                                        "--from=" + target)
                                                 .out())
                                 .results()
                                 .anyMatch(end -> Long.parseLong(end.group(1)) >= revision));

@@ -11,10 +11,10 @@ import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.e2e.support.TestProcess.ExitResult;
-import io.jangada.testing.tls.TestCertificates;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 import io.jangada.testing.Tools;
+import io.jangada.testing.tls.TestCertificates;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -21,10 +21,10 @@ import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.api.mvccpb.KeyValue;
-import io.jangada.testing.server.SessionCalls.Rejection;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.MetricsScraper;
 import io.jangada.testing.Await;
+import io.jangada.testing.server.SessionCalls.Rejection;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

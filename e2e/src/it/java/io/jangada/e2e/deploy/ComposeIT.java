@@ -6,11 +6,11 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
-import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.e2e.deploy.LocalContainers.Container;
 import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.e2e.support.TestProcess.ExitResult;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.testing.Await;
 import io.jangada.testing.Tools;
 

@@ -2,9 +2,9 @@ package io.jangada.e2e.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.e2e.support.TestProcess.ExitResult;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;

@@ -10,13 +10,13 @@ import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.client.Watch;
-import io.jangada.testing.server.SessionCalls;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.MetricsScraper;
 import io.jangada.e2e.support.RandomValues;
-import io.jangada.testing.server.StoreFiles;
 import io.jangada.testing.Await;
+import io.jangada.testing.server.SessionCalls;
+import io.jangada.testing.server.StoreFiles;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -80,9 +80,7 @@ final class DamageMatrixIT {
                                 "-fPIC",
                                 "-o",
                                 library.toString(),
-                                Path.of("src/it/c/bad-sector.c")
-                                        .toAbsolutePath()
-                                        .toString()));
+                                Path.of("src/it/c/bad-sector.c").toAbsolutePath().toString()));
         assertThat(compiled.status()).as(compiled.out()).isZero();
         List<String> command =
                 new ArrayList<>(

@@ -6,8 +6,8 @@ import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.KeyValue;
 import io.jangada.client.Members;
-import io.jangada.server.datadir.CorruptAlarmFile;
 import io.jangada.e2e.support.InProcessMember;
+import io.jangada.server.datadir.CorruptAlarmFile;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 

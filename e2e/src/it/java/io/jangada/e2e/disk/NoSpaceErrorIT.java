@@ -2,11 +2,11 @@ package io.jangada.e2e.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.e2e.support.Strace;
+import io.jangada.e2e.support.TestProcess;
 import io.jangada.node.internal.sharedlog.GroupFiles;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
-import io.jangada.e2e.support.Strace;
-import io.jangada.e2e.support.TestProcess;
 
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

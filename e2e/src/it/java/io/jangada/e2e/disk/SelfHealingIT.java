@@ -11,8 +11,8 @@ import io.jangada.e2e.support.MetricsScraper;
 import io.jangada.e2e.support.RandomValues;
 import io.jangada.e2e.support.WriteAudit;
 import io.jangada.e2e.support.WriteLoad;
-import io.jangada.testing.server.StoreFiles;
 import io.jangada.testing.Await;
+import io.jangada.testing.server.StoreFiles;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

@@ -14,8 +14,8 @@ import io.jangada.client.Watcher;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.TestProcess;
-import io.jangada.testing.tls.TestCertificates;
 import io.jangada.testing.Await;
+import io.jangada.testing.tls.TestCertificates;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

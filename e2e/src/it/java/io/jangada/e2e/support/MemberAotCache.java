@@ -2,9 +2,9 @@ package io.jangada.e2e.support;
 
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
-import io.jangada.testing.tls.TestCertificates;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
+import io.jangada.testing.tls.TestCertificates;
 
 import java.io.File;
 import java.io.IOException;

@@ -10,14 +10,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.VersionedStatus;
-import io.jangada.node.ClusterVersion;
-import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.e2e.membership.JoiningMember;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.MetricsScraper;
 import io.jangada.e2e.support.PreviousRelease;
 import io.jangada.e2e.support.TestProcess;
+import io.jangada.node.ClusterVersion;
+import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Tag;

@@ -1,9 +1,9 @@
 package io.jangada.server.cli;
 
+import io.jangada.backup.archive.RestorePoint;
+import io.jangada.backup.archive.Timeline;
+import io.jangada.backup.archive.TimelineReport;
 import io.jangada.embedded.internal.offline.BackupRestorer;
-import io.jangada.server.archive.RestorePoint;
-import io.jangada.server.archive.Timeline;
-import io.jangada.server.archive.TimelineReport;
 import io.jangada.server.config.StartupException;
 
 import picocli.CommandLine.Command;

@@ -1,19 +1,19 @@
 package io.jangada.server.cli;
 
+import io.jangada.backup.StoreBackupHeader;
+import io.jangada.backup.archive.BackupTarget;
+import io.jangada.backup.archive.BackupTargets;
+import io.jangada.backup.archive.Moment;
+import io.jangada.backup.archive.Replay;
+import io.jangada.backup.archive.RestorePoint;
+import io.jangada.backup.archive.Timeline;
+import io.jangada.backup.archive.TimelineReport;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.StoreImage;
 import io.jangada.embedded.internal.backup.BackupWriter;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.raft.Bytes;
 import io.jangada.rocksdb.RocksDbDirectory;
-import io.jangada.server.archive.BackupTarget;
-import io.jangada.server.archive.BackupTargets;
-import io.jangada.server.archive.Moment;
-import io.jangada.server.archive.Replay;
-import io.jangada.server.archive.RestorePoint;
-import io.jangada.server.archive.Timeline;
-import io.jangada.server.archive.TimelineReport;
-import io.jangada.server.backup.StoreBackupHeader;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.transport.internal.text.ExceptionMessages;

@@ -1,15 +1,15 @@
 package io.jangada.server.cli;
 
 import io.jangada.api.internal.PairStream;
+import io.jangada.backup.BackupFile;
+import io.jangada.backup.RestoreSource;
+import io.jangada.backup.archive.RestorePoint;
+import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
 import io.jangada.embedded.internal.offline.BackupRestorer;
 import io.jangada.kv.Key;
 import io.jangada.kv.Span;
 import io.jangada.node.Image;
-import io.jangada.server.archive.RestorePoint;
-import io.jangada.server.backup.BackupFile;
-import io.jangada.server.backup.RestoreSource;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.etcdfile.EtcdSnapshotFile.HashCheck;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,6 +1,6 @@
 package io.jangada.server.cli;
 
-import io.jangada.server.backup.SnapshotStatus;
+import io.jangada.backup.SnapshotStatus;
 
 import java.util.List;
 import java.util.Locale;

@@ -8,12 +8,12 @@ import io.jangada.embedded.internal.remote.AdminRequest;
 import io.jangada.embedded.internal.remote.AdminRow;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.server.config.StartupException;
-import io.jangada.transport.internal.text.ExceptionMessages;
 import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.internal.rpc.AdminCallService;
 import io.jangada.transport.internal.rpc.AdminCaller;
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.jangada.server.cli;
 
-import io.jangada.server.archive.RestorePoint;
+import io.jangada.backup.archive.RestorePoint;
 import io.jangada.server.config.StartupException;
 
 import org.jspecify.annotations.Nullable;

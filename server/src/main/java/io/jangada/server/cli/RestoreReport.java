@@ -2,10 +2,10 @@ package io.jangada.server.cli;
 
 import static io.jangada.server.cli.BackupStatusFormatter.formatSize;
 
+import io.jangada.backup.etcdfile.EtcdSnapshotFile;
 import io.jangada.database.ImportedImage;
 import io.jangada.node.ClusterVersion;
 import io.jangada.server.datadir.ServerRestore;
-import io.jangada.server.etcdfile.EtcdSnapshotFile;
 import io.jangada.server.legacy.LegacyHeap;
 
 import java.util.ArrayList;

@@ -1,21 +1,21 @@
 package io.jangada.server.cli;
 
 import io.jangada.api.internal.ProgressLine;
+import io.jangada.backup.BackupFile;
+import io.jangada.backup.RestoreSource;
+import io.jangada.backup.archive.RestorePoint;
+import io.jangada.backup.bbolt.BboltReader;
+import io.jangada.backup.etcdfile.EtcdSnapshotFile;
+import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.offline.BackupRestorer;
 import io.jangada.node.ClusterVersion;
-import io.jangada.server.archive.RestorePoint;
-import io.jangada.server.backup.BackupFile;
-import io.jangada.server.backup.RestoreSource;
-import io.jangada.server.bbolt.BboltReader;
 import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ForeignDataCheck;
 import io.jangada.server.datadir.ServerRestore;
-import io.jangada.server.etcdfile.EtcdSnapshotFile;
-import io.jangada.server.etcdfile.EtcdSnapshotFile.HashCheck;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.jangada.server.config;
 
-import io.jangada.server.archive.BackupTargets;
-import io.jangada.server.archive.BackupUploader;
+import io.jangada.backup.archive.BackupTargets;
+import io.jangada.backup.archive.BackupUploader;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.jangada.server.config;
 
+import io.jangada.backup.BackupFormat;
 import io.jangada.database.consistency.CheckPolicy;
 import io.jangada.database.internal.timer.AutoCompaction;
 import io.jangada.node.ReadMode;
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.server.backup.BackupFormat;
 import io.jangada.server.etcd.rpc.UserRateLimiter;
 import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcd.state.JwtTokens;

@@ -1,7 +1,7 @@
 package io.jangada.server.console;
 
-import io.jangada.server.archive.BackupStatus;
-import io.jangada.server.archive.Moment;
+import io.jangada.backup.archive.BackupStatus;
+import io.jangada.backup.archive.Moment;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.jangada.server.console;
 
+import io.jangada.backup.archive.BackupStatus;
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.NodeMetrics;
 import io.jangada.node.Readiness;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
-import io.jangada.server.archive.BackupStatus;
 import io.jangada.server.etcd.state.Replica;
 
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,10 @@ package io.jangada.server.console;
 
 import com.google.gson.JsonParseException;
 
+import io.jangada.backup.archive.BackupStatus;
 import io.jangada.node.VersionSupport;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
-import io.jangada.server.archive.BackupStatus;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher.PeerRpc;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.transport.Answerer;

@@ -1,17 +1,17 @@
 package io.jangada.server.datadir;
 
+import io.jangada.backup.BackupFile;
+import io.jangada.backup.bbolt.BboltReader;
+import io.jangada.backup.etcdfile.EtcdSchema;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
 import io.jangada.node.storage.ReadOnlyDisk;
-import io.jangada.server.backup.BackupFile;
-import io.jangada.server.bbolt.BboltReader;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.etcdfile.EtcdSchema;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.jangada.server.datadir;
 
+import io.jangada.backup.etcdfile.EtcdMembers;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.etcdfile.EtcdMembers;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.jangada.server.datadir;
 
+import io.jangada.backup.RestoreSource;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.RaisedImage;
 import io.jangada.database.StoreSize;
@@ -12,7 +13,6 @@ import io.jangada.node.boot.LogPosition;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
 import io.jangada.raft.Bytes;
-import io.jangada.server.backup.RestoreSource;
 import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.etcd.state.ServerStateMachine;

@@ -14,8 +14,8 @@ import io.jangada.rocksdb.RocksDbDirectory;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.legacy.ConversionLog;
-import io.jangada.transport.internal.text.ExceptionMessages;
 import io.jangada.server.memory.MemoryBudget;
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.jangada.server.legacy;
 
+import io.jangada.backup.BackupStream;
 import io.jangada.kv.Store;
-import io.jangada.server.backup.BackupStream;
 import io.jangada.server.etcd.state.BackupPolicy;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.SnapshotRetention;

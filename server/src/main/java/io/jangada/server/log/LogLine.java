@@ -1,12 +1,13 @@
 package io.jangada.server.log;
 
-import io.jangada.transport.internal.text.ExceptionMessages;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 
 import com.google.gson.JsonObject;
+
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 package io.jangada.server.log;
 
 import io.jangada.transport.internal.text.ExceptionMessages;
+
 import org.jspecify.annotations.Nullable;
 
 import java.net.UnknownHostException;

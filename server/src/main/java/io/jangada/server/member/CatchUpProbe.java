@@ -1,9 +1,9 @@
 package io.jangada.server.member;
 
+import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.node.Node;
 import io.jangada.node.Part;
 import io.jangada.node.ReadOutcome;
-import io.jangada.server.archive.ChangeSpool;
 
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;

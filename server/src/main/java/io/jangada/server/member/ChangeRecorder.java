@@ -1,9 +1,9 @@
 package io.jangada.server.member;
 
+import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.database.DurableDatabase;
 import io.jangada.kv.Result;
 import io.jangada.raft.Bytes;
-import io.jangada.server.archive.ChangeSpool;
 import io.jangada.server.etcd.state.ServerStateMachine;
 
 /** Writes what the apply thread does to the spool of the continuous backup. */

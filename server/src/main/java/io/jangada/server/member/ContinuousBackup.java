@@ -1,11 +1,11 @@
 package io.jangada.server.member;
 
+import io.jangada.backup.archive.BackupStatus;
+import io.jangada.backup.archive.BackupTargets;
+import io.jangada.backup.archive.BackupUploader;
+import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.node.Part;
-import io.jangada.server.archive.BackupStatus;
-import io.jangada.server.archive.BackupTargets;
-import io.jangada.server.archive.BackupUploader;
-import io.jangada.server.archive.ChangeSpool;
 import io.jangada.server.config.ContinuousBackupConfig;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.ServerDirectory;

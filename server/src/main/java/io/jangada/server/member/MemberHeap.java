@@ -5,11 +5,11 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.datadir.StoreDirectory;
 import io.jangada.server.legacy.LegacyHeap;
-import io.jangada.transport.internal.text.ExceptionMessages;
 import io.jangada.server.memory.HeapSizing;
 import io.jangada.server.memory.JvmRestart;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.memory.MemoryBudget.HeapSource;
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;

@@ -1,5 +1,6 @@
 package io.jangada.server.member;
 
+import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.kv.Result;
@@ -14,7 +15,6 @@ import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Status;
-import io.jangada.server.archive.ChangeSpool;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;

@@ -1,5 +1,6 @@
 package io.jangada.server.member;
 
+import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.embedded.internal.host.DataDirectory;
@@ -10,7 +11,6 @@ import io.jangada.node.Node;
 import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.ServerId;
-import io.jangada.server.archive.ChangeSpool;
 import io.jangada.server.config.ContinuousBackupConfig;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.console.ClusterEventHistory;

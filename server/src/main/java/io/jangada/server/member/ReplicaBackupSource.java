@@ -1,5 +1,8 @@
 package io.jangada.server.member;
 
+import io.jangada.backup.BackupFormat;
+import io.jangada.backup.BackupStream;
+import io.jangada.backup.archive.BackupSource;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.node.Clock;
 import io.jangada.node.ImageOutcome;
@@ -7,9 +10,6 @@ import io.jangada.node.Node;
 import io.jangada.node.Part;
 import io.jangada.node.ReadOutcome;
 import io.jangada.raft.Bytes;
-import io.jangada.server.archive.BackupSource;
-import io.jangada.server.backup.BackupFormat;
-import io.jangada.server.backup.BackupStream;
 import io.jangada.server.etcd.maintenance.BackupEncoder;
 import io.jangada.server.etcd.state.BackupPolicy;
 import io.jangada.server.etcd.state.Replica;

@@ -1,9 +1,9 @@
 package io.jangada.server.peer;
 
 import io.grpc.Status;
-import io.jangada.transport.internal.text.ExceptionMessages;
 import io.jangada.server.log.TlsHandshakeLog;
 import io.jangada.server.log.UserText;
+import io.jangada.transport.internal.text.ExceptionMessages;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

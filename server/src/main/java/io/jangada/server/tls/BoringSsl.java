@@ -1,7 +1,7 @@
 package io.jangada.server.tls;
 
-import io.jangada.transport.internal.text.ExceptionMessages;
 import io.jangada.tls.Tls;
+import io.jangada.transport.internal.text.ExceptionMessages;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslCachingX509KeyManagerFactory;

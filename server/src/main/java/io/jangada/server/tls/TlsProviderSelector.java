@@ -2,8 +2,8 @@ package io.jangada.server.tls;
 
 import com.google.common.base.Throwables;
 
-import io.jangada.transport.internal.text.ExceptionMessages;
 import io.jangada.tls.Tls;
+import io.jangada.transport.internal.text.ExceptionMessages;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSslCertificateException;
 import io.netty.handler.ssl.SslContext;

@@ -62,7 +62,7 @@ import java.util.stream.Stream;
 /** Moves the data of a real etcd into a member, and compares what the two serve. */
 @Tag("long")
 final class EtcdMigrationTest {
-    private static final Path SAMPLE = Path.of("src/test/resources/etcd/etcd-3.6.14.db");
+    private static final Path SAMPLE = Path.of("../backup/src/test/resources/etcd/etcd-3.6.14.db");
     private static final Range ALL = Range.prefix("");
     private static final String COMPACTED =
             "etcdserver: mvcc: required revision has been compacted";

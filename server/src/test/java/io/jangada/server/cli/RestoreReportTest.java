@@ -3,11 +3,11 @@ package io.jangada.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.backup.etcdfile.EtcdSnapshotFile;
 import io.jangada.node.Seed;
 import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ServerRestore;
-import io.jangada.server.etcdfile.EtcdSnapshotFile;
 
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +20,7 @@ final class RestoreReportTest {
     private static RestoreReport report(long revisionBump) throws IOException, StartupException {
         EtcdSnapshotFile snapshot =
                 EtcdSnapshotFile.read(
-                        Path.of("src/test/resources/etcd/etcd-3.6.14.db"),
+                        Path.of("../backup/src/test/resources/etcd/etcd-3.6.14.db"),
                         EtcdSnapshotFile.HashCheck.REQUIRED,
                         _ -> {});
         InitialCluster cluster = InitialCluster.parse("c", "a=http://127.0.0.1:1", "t");

@@ -14,11 +14,11 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.SnapshotRequest;
+import io.jangada.backup.BackupFile;
+import io.jangada.backup.RestoreSource;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.host.Host;
-import io.jangada.server.backup.BackupFile;
-import io.jangada.server.backup.RestoreSource;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
@@ -294,7 +294,7 @@ final class SnapshotCommandTest {
 
     @Test
     void refusesClusterVersionThatCannotHoldTheBackup() {
-        Path etcd = Path.of("src/test/resources/etcd/etcd-3.6.14.db");
+        Path etcd = Path.of("../backup/src/test/resources/etcd/etcd-3.6.14.db");
         assertThat(restore(etcd, "a", 1, "--max-cluster-version=1").err())
                 .contains(etcd + " needs cluster version 2, but --max-cluster-version is 1");
         assertThat(restore(backup, "a", 1, "--max-cluster-version=3").err())

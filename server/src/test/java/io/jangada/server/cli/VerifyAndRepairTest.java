@@ -7,12 +7,12 @@ import com.google.protobuf.ByteString;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
-import io.jangada.testing.server.SessionCalls;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.MetricsScrape;
-import io.jangada.testing.server.StoreFiles;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
+import io.jangada.testing.server.SessionCalls;
+import io.jangada.testing.server.StoreFiles;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

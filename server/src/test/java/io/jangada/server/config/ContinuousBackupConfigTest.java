@@ -3,7 +3,7 @@ package io.jangada.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.server.archive.BackupUploader.Schedule;
+import io.jangada.backup.archive.BackupUploader.Schedule;
 import io.jangada.server.datadir.ConfigLoader;
 
 import org.junit.jupiter.api.Test;

@@ -8,11 +8,11 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
+import io.jangada.backup.archive.BackupStatus;
 import io.jangada.raft.Bytes;
-import io.jangada.server.archive.BackupStatus;
-import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Trust;
 

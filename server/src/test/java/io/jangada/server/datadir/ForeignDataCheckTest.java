@@ -11,8 +11,8 @@ import io.jangada.raft.ServerId;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.etcdfile.EtcdFileBuilder;
 import io.jangada.server.support.CommandResult;
+import io.jangada.testing.backup.EtcdFileBuilder;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -15,13 +15,13 @@ import io.jangada.api.etcdserverpb.AuthenticateRequest;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.client.Client;
 import io.jangada.server.config.StartupException;
-import io.jangada.testing.server.SessionCalls;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.SampleData;
 import io.jangada.server.support.ServedState;
-import io.jangada.testing.server.StoreFiles;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
+import io.jangada.testing.server.SessionCalls;
+import io.jangada.testing.server.StoreFiles;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

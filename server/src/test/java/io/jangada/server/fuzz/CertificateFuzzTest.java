@@ -2,8 +2,8 @@ package io.jangada.server.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.testing.tls.TestCertificates;
 import io.jangada.testing.Fuzz;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.tls.Names;
 
 import org.junit.jupiter.api.Tag;

@@ -7,8 +7,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.google.gson.JsonParser;
 
 import io.jangada.client.Client;
-import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.tls.TestCertificates;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 
 import org.junit.jupiter.api.io.TempDir;

@@ -14,8 +14,8 @@ import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.client.Client;
 import io.jangada.server.support.MetricsScrape;
-import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Trust;
 

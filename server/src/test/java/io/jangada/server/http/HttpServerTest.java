@@ -6,9 +6,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryKind;
-import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestHttpServer;
 import io.jangada.server.tls.SslHandlerFactory;
+import io.jangada.testing.tls.TestCertificates;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;

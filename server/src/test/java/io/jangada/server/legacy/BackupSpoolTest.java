@@ -3,8 +3,8 @@ package io.jangada.server.legacy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.server.backup.BackupStream;
-import io.jangada.server.backup.HashingStream;
+import io.jangada.backup.BackupStream;
+import io.jangada.backup.HashingStream;
 import io.jangada.server.legacy.BackupSpool.SpooledBackup;
 
 import org.junit.jupiter.api.Test;

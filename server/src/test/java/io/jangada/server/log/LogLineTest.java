@@ -1,6 +1,5 @@
 package io.jangada.server.log;
 
-import io.jangada.transport.internal.text.ExceptionMessages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -8,6 +7,8 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
 
 import com.google.gson.JsonParser;
+
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.junit.jupiter.api.Test;
 

@@ -20,9 +20,9 @@ import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.peer.PeerPortTest;
-import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
+import io.jangada.testing.tls.TestCertificates;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -7,10 +7,10 @@ import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.AuthRoleAddRequest;
 import io.jangada.api.etcdserverpb.AuthRoleDeleteRequest;
 import io.jangada.api.etcdserverpb.PutRequest;
-import io.jangada.testing.server.SessionCalls;
-import io.jangada.testing.server.SessionCalls.Rejection;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.server.SessionCalls;
+import io.jangada.testing.server.SessionCalls.Rejection;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -7,8 +7,8 @@ import io.jangada.server.config.CipherFlags;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.support.OnBothTlsProviders;
-import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.tls.TestCertificates;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,16 +1,16 @@
 package io.jangada.server.etcd.maintenance;
 
+import io.jangada.backup.BackupFormat;
+import io.jangada.backup.BackupStream;
+import io.jangada.backup.HashingStream;
+import io.jangada.backup.StoreBackupHeader;
+import io.jangada.backup.bbolt.BboltWriter;
+import io.jangada.backup.etcdfile.EtcdSnapshotWriter;
 import io.jangada.database.StoreImage;
 import io.jangada.raft.Bytes;
-import io.jangada.server.backup.BackupFormat;
-import io.jangada.server.backup.BackupStream;
-import io.jangada.server.backup.HashingStream;
-import io.jangada.server.backup.StoreBackupHeader;
-import io.jangada.server.bbolt.BboltWriter;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
-import io.jangada.server.etcdfile.EtcdSnapshotWriter;
 
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;

@@ -8,7 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.jangada.api.internal.BackupMetadata;
-import io.jangada.server.backup.BackupFormat;
+import io.jangada.backup.BackupFormat;
 import io.jangada.server.etcd.state.EtcdError;
 
 /** Reads the format that a Snapshot call asks for in its metadata; etcd's request has no fields. */

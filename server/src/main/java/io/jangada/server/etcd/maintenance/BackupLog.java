@@ -1,6 +1,6 @@
 package io.jangada.server.etcd.maintenance;
 
-import io.jangada.server.backup.BackupFormat;
+import io.jangada.backup.BackupFormat;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.StoreEventLog;

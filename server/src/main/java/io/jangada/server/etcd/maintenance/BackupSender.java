@@ -6,11 +6,11 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
+import io.jangada.backup.BackupFormat;
+import io.jangada.backup.BackupStream;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.ImageOutcome;
 import io.jangada.raft.Bytes;
-import io.jangada.server.backup.BackupFormat;
-import io.jangada.server.backup.BackupStream;
 import io.jangada.server.etcd.maintenance.BackupEncoder.EncodedBackup;
 import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.StoreReaders;
@@ -18,10 +18,10 @@ import io.jangada.server.etcd.state.BackupPolicy;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.etcd.state.ServerStateMachine.ServerSnapshot;
-import io.jangada.transport.internal.text.ExceptionMessages;
 import io.jangada.server.memory.HeapCost;
 import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.memory.Reservation;
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 

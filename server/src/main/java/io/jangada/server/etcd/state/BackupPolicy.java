@@ -1,6 +1,6 @@
 package io.jangada.server.etcd.state;
 
-import io.jangada.server.backup.BackupStream;
+import io.jangada.backup.BackupStream;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.jangada.server.etcd.state;
 
-import io.jangada.server.etcdfile.EtcdSchema;
+import io.jangada.backup.etcdfile.EtcdSchema;
 
 /**
  * Jangada's version and the etcd version that the server reports. The latter is a plain version

@@ -16,9 +16,9 @@ import io.jangada.client.Range;
 import io.jangada.client.Watch;
 import io.jangada.client.cli.CommandRunner;
 import io.jangada.client.cli.text.CommandConsole;
-import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
+import io.jangada.testing.tls.TestCertificates;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -22,9 +22,9 @@ import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
+import io.jangada.server.support.TestMember;
 import io.jangada.testing.server.SessionCalls;
 import io.jangada.testing.server.SessionCalls.Rejection;
-import io.jangada.server.support.TestMember;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

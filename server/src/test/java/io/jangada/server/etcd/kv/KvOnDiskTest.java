@@ -22,13 +22,13 @@ import io.jangada.client.Operation;
 import io.jangada.client.Permission;
 import io.jangada.client.Range;
 import io.jangada.kv.Span;
-import io.jangada.testing.server.SessionCalls;
 import io.jangada.server.http.EventLoops;
 import io.jangada.server.support.GuardedEngine;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.RawCalls;
-import io.jangada.testing.tls.TestCertificates;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.server.SessionCalls;
+import io.jangada.testing.tls.TestCertificates;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

@@ -27,10 +27,10 @@ import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.client.Client;
 import io.jangada.database.consistency.StoreTrust;
 import io.jangada.raft.Bytes;
-import io.jangada.testing.server.StoreFiles;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
+import io.jangada.testing.server.StoreFiles;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

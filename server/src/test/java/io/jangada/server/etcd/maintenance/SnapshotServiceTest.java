@@ -14,7 +14,7 @@ import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.SnapshotRequest;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
-import io.jangada.server.backup.BackupFile;
+import io.jangada.backup.BackupFile;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 

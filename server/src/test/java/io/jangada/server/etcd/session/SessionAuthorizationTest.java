@@ -23,8 +23,8 @@ import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.jangadapb.SessionCloseRequest;
 import io.jangada.api.jangadapb.SessionGrpc;
 import io.jangada.server.etcd.auth.PermissionMatrix;
-import io.jangada.testing.server.SessionCalls.Rejection;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.server.SessionCalls.Rejection;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -55,11 +55,11 @@ import io.jangada.api.v3electionpb.ProclaimRequest;
 import io.jangada.api.v3electionpb.ResignRequest;
 import io.jangada.api.v3lockpb.LockGrpc;
 import io.jangada.api.v3lockpb.UnlockRequest;
-import io.jangada.testing.server.SessionCalls.Rejection;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
+import io.jangada.testing.server.SessionCalls.Rejection;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

@@ -46,7 +46,6 @@ import io.jangada.kv.Span;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.node.Outcome;
-import io.jangada.testing.server.SessionCalls;
 import io.jangada.server.etcd.state.StateCosts;
 import io.jangada.server.gateway.GatewayWebSocketTest;
 import io.jangada.server.memory.MemoryAccount;
@@ -58,6 +57,7 @@ import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
+import io.jangada.testing.server.SessionCalls;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

@@ -149,8 +149,8 @@ public final class ExceptionMessages {
             case AccessDeniedException denied -> message + ": permission denied";
             case FileSystemException file when file.getReason() == null -> message + ": " + kind;
             case UnknownHostException host -> kind + ": " + message;
-case VirtualMachineError error -> kind + ": " + message;
-case LinkageError error -> kind + ": " + message;
+            case VirtualMachineError error -> kind + ": " + message;
+            case LinkageError error -> kind + ": " + message;
 
             default -> withoutClassNames(message);
         };

@@ -1,0 +1,49 @@
+package io.jangada.backup;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/** The choice of a backup's file format. */
+public enum BackupFormat {
+    /**
+     * {@link #JANGADA} while a member of 0.4.0 may have to restore the file, then {@link #ETCD}.
+     */
+    AUTO,
+
+    /** etcd's snapshot file, which etcd and Jangada both restore. */
+    ETCD,
+
+    /** Jangada's own format, which is smaller. */
+    JANGADA;
+
+    /** The cluster version from which {@link #AUTO} means {@link #ETCD}. */
+    private static final int ETCD_CLUSTER_VERSION = 2;
+
+    /** The spellings of all formats. */
+    public static List<String> names() {
+        return Arrays.stream(values()).map(BackupFormat::toString).toList();
+    }
+
+    /** Returns the format that is spelled {@code name}, or null if there is none. */
+    public static @Nullable BackupFormat named(String name) {
+        int at = names().indexOf(name);
+        return at < 0 ? null : values()[at];
+    }
+
+    /** Returns the format that this choice means at a cluster version; never {@link #AUTO}. */
+    public BackupFormat at(int clusterVersion) {
+        if (this != AUTO) {
+            return this;
+        }
+        return clusterVersion >= ETCD_CLUSTER_VERSION ? ETCD : JANGADA;
+    }
+
+    /** The spelling in flags and metadata. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,48 @@
+package io.jangada.backup.archive;
+
+import java.io.IOException;
+import java.io.OutputStream;
+
+/** What a {@link BackupUploader} needs from its member. Thread-safe. */
+public interface BackupSource {
+    /** A snapshot of the store, as a file in Jangada's backup format. */
+    interface Snapshot extends AutoCloseable {
+        long index();
+
+        long revision();
+
+        /** Walks the store once, and returns the size of the file. */
+        long measure() throws IOException;
+
+        /** Writes the file, after {@link #measure}. */
+        void writeTo(OutputStream out) throws IOException;
+
+        /** Releases the snapshot, and makes the other methods throw. Any thread; idempotent. */
+        @Override
+        void close();
+    }
+
+    /** Heap that is charged to the member's memory account. */
+    interface Charge {
+        void release();
+    }
+
+    long clusterId();
+
+    /** The random id of this member's data directory. */
+    long incarnation();
+
+    /** Whether that is the incarnation of this member or of one of its peers. */
+    boolean isMemberIncarnation(long incarnation);
+
+    boolean isLeader();
+
+    boolean knowsLeader();
+
+    /** Waits until this member has applied every entry that was committed before the call. */
+    void awaitCommitted() throws IOException;
+
+    Snapshot takeSnapshot() throws IOException;
+
+    Charge charge(long bytes);
+}

@@ -1,0 +1,16 @@
+package io.jangada.backup.archive;
+
+import io.jangada.raft.Bytes;
+
+/**
+ * A command of the database, and the moment after it.
+ *
+ * @param earliestMillis the entry was committed between this time and that of the moment; 0 if the
+ *     member had not caught up since its start
+ * @param command empty for a <em>mark</em>, which says only that the log has reached the moment
+ */
+record Change(Moment moment, long earliestMillis, Bytes command) {
+    boolean isMark() {
+        return command.isEmpty();
+    }
+}

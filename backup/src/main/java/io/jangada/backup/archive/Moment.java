@@ -1,0 +1,21 @@
+package io.jangada.backup.archive;
+
+import java.time.Instant;
+
+/**
+ * A point in a cluster's history.
+ *
+ * @param index the last log entry that was applied
+ * @param revision the store's revision after that entry
+ * @param timeMillis when the recording member applied it, by its wall clock
+ */
+public record Moment(long index, long revision, long timeMillis) {
+    public Instant time() {
+        return Instant.ofEpochMilli(timeMillis);
+    }
+
+    @Override
+    public String toString() {
+        return "revision " + revision + " at " + time();
+    }
+}

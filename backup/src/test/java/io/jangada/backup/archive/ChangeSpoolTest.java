@@ -1,0 +1,88 @@
+package io.jangada.backup.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.jangada.raft.Bytes;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+final class ChangeSpoolTest {
+    @TempDir private Path folder;
+    private long millis = 1_000_000;
+
+    private ChangeSpool open(long clusterId, long storedIndex) {
+        return new ChangeSpool(
+                folder.resolve("spool"),
+                clusterId,
+                1 << 20,
+                storedIndex,
+                () -> Instant.ofEpochMilli(millis));
+    }
+
+    private static void apply(ChangeSpool spool, long first, long last) {
+        for (long index = first; index <= last; index++) {
+            spool.append(index, index, Bytes.utf8("command"));
+            spool.commit(index, index);
+        }
+    }
+
+    private static List<Long> read(ChangeSpool spool, long after) throws IOException {
+        List<Long> indexes = new ArrayList<>();
+        spool.read(after, change -> indexes.add(change.moment().index()));
+        return indexes;
+    }
+
+    @Test
+    void replayFillsInATornEnd() throws IOException {
+        try (ChangeSpool spool = open(1, 0)) {
+            apply(spool, 1, 4);
+        }
+        Path file = folder.resolve("spool").resolve(Timeline.padded(0));
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 3));
+
+        try (ChangeSpool spool = open(1, 2)) {
+            apply(spool, 3, 5);
+            assertThat(read(spool, 0)).containsExactly(1L, 2L, 3L, 4L, 5L);
+        }
+    }
+
+    @Test
+    void dropsFilesThatEndBeforeTheStoreOrBelongToAnotherCluster() throws IOException {
+        try (ChangeSpool spool = open(1, 0)) {
+            apply(spool, 1, 4);
+        }
+        try (ChangeSpool spool = open(1, 5)) {
+            apply(spool, 6, 6);
+            assertThat(read(spool, 5)).containsExactly(6L);
+            assertThatIOException().isThrownBy(() -> read(spool, 4));
+        }
+        try (ChangeSpool spool = open(2, 6)) {
+            assertThatIOException().isThrownBy(() -> read(spool, 5));
+        }
+    }
+
+    @Test
+    void unwritableDiskStopsNothingAndIsTriedAgain() throws IOException {
+        Path obstacle = Files.createFile(folder.resolve("spool"));
+        try (ChangeSpool spool = open(1, 0)) {
+            apply(spool, 1, 2);
+            Files.delete(obstacle);
+            apply(spool, 3, 3);
+            millis += 10_000;
+            apply(spool, 4, 5);
+
+            assertThat(read(spool, 3)).containsExactly(4L, 5L);
+            assertThatIOException().isThrownBy(() -> read(spool, 2));
+        }
+    }
+}

@@ -1,9 +1,0 @@
-/**
- * The server's own backup format, as a codec for the library's reader and writer, and the stream
- * and the spool that also serve etcd's format. Start with {@link
- * io.jangada.server.backup.StoreBackupHeader}.
- */
-@NullMarked
-package io.jangada.server.backup;
-
-import org.jspecify.annotations.NullMarked;
