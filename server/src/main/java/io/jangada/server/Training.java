@@ -5,6 +5,7 @@ import io.jangada.server.cli.ServerOutput;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
+import io.jangada.server.datadir.ServerEnvironment;
 import io.jangada.server.member.MemberServer;
 import io.jangada.server.member.ProcessTerminator;
 import io.jangada.server.memory.MemoryBudget;
@@ -250,6 +251,7 @@ public final class Training {
         return MemberServer.start(
                 ConfigLoader.load(Flags.read(flags, Map.of())),
                 budget,
+                ServerEnvironment.system(),
                 new ProcessTerminator(budget));
     }
 

@@ -23,7 +23,6 @@ import io.jangada.server.config.StatefulSetConfig;
 import io.jangada.server.kubernetes.ClusterEntry;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.memory.RaftShare;
-import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.transport.Addresses;
 import io.jangada.transport.Joining;
 
@@ -53,6 +52,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
 
     private final ServerConfig config;
     private final MemoryBudget budget;
+    private final Limits logLimits;
     private final StoreDirectory store;
     private final Path path;
     private final List<String> ownUrls;
@@ -69,11 +69,13 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
     private ServerBootstrap(
             ServerConfig config,
             MemoryBudget budget,
+            Limits logLimits,
             StoreDirectory store,
             @Nullable ClusterRecord admitted) {
         this.admitted = admitted;
         this.config = config;
         this.budget = budget;
+        this.logLimits = logLimits;
         this.store = store;
         this.path = config.dataDir();
         this.ownUrls = MemberUrl.texts(config.advertisePeerUrls());
@@ -85,12 +87,17 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
      * Opens the host of the member that {@code config} describes, and {@code store}, which the
      * caller closes in any case.
      */
-    public static Host<?> open(ServerConfig config, MemoryBudget budget, StoreDirectory store)
+    public static Host<?> open(
+            ServerConfig config,
+            MemoryBudget budget,
+            StoreDirectory store,
+            ServerEnvironment server)
             throws StartupException {
-        HostEnvironment environment = HostEnvironment.system(NettyPeerSockets::new);
+        HostEnvironment environment = server.host();
+        Limits log = server.logLimits();
         StatefulSetConfig set = config.statefulSet();
         if (set == null) {
-            return open(new ServerBootstrap(config, budget, store, null), environment);
+            return open(new ServerBootstrap(config, budget, log, store, null), environment);
         }
         SeedClient seeds =
                 new SeedClient(environment, config.cluster().token(), config.security().peers());
@@ -101,7 +108,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
         if (admitted != null) {
             pod.discardMember();
         }
-        Host<?> host = open(new ServerBootstrap(config, budget, store, admitted), environment);
+        Host<?> host = open(new ServerBootstrap(config, budget, log, store, admitted), environment);
         if (volume != null && admitted == null) {
             try {
                 // Only now, or a crash could leave a founded cluster without any member.
@@ -280,17 +287,16 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
 
     /** Scales the WAL's queue and cache down to the heap. */
     private Limits walLimits() {
-        Limits defaults = Limits.DEFAULT;
         RaftShare share = budget.raftShare();
         return new Limits(
-                defaults.segmentBytes(),
-                defaults.identifierBytes(),
-                defaults.payloadBytesMax(),
-                Math.min(defaults.queueBytesMax(), share.unwrittenBytes()),
-                defaults.batchBytesMax(),
-                Math.min(defaults.recentBytesMax(), share.cachedBytes()),
-                defaults.fetchesMax(),
-                defaults.chunkBytes());
+                logLimits.segmentBytes(),
+                logLimits.identifierBytes(),
+                logLimits.payloadBytesMax(),
+                Math.min(logLimits.queueBytesMax(), share.unwrittenBytes()),
+                logLimits.batchBytesMax(),
+                Math.min(logLimits.recentBytesMax(), share.cachedBytes()),
+                logLimits.fetchesMax(),
+                logLimits.chunkBytes());
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.RemovalMarker;
 import io.jangada.server.datadir.ServerBootstrap;
+import io.jangada.server.datadir.ServerEnvironment;
 import io.jangada.server.datadir.StoreDirectory;
 import io.jangada.server.etcd.state.MemberAttributes;
 import io.jangada.server.etcd.state.MemberView;
@@ -133,24 +134,31 @@ public final class MemberServer implements AutoCloseable {
      * can serve them.
      */
     public static MemberServer start(ServerConfig config, Stop stop) throws StartupException {
-        return start(config, MemoryBudget.ofJvm(), stop);
+        return start(config, MemoryBudget.ofJvm(), ServerEnvironment.system(), stop);
     }
 
-    /** Starts a member that keeps within {@code budget}. */
-    public static MemberServer start(ServerConfig config, MemoryBudget budget, Stop stop)
+    /** Starts a member in {@code environment} that keeps within {@code budget}. */
+    public static MemberServer start(
+            ServerConfig config, MemoryBudget budget, ServerEnvironment environment, Stop stop)
             throws StartupException {
         return start(
                 config,
                 new MemberHeap(config, budget),
+                environment,
                 stop,
                 new StoreDirectory(config, budget, null));
     }
 
     /** Starts a member that owns {@code store}. */
-    static MemberServer start(ServerConfig config, MemberHeap heap, Stop stop, StoreDirectory store)
+    static MemberServer start(
+            ServerConfig config,
+            MemberHeap heap,
+            ServerEnvironment environment,
+            Stop stop,
+            StoreDirectory store)
             throws StartupException {
         try {
-            Host<?> host = ServerBootstrap.open(config, heap.budget(), store);
+            Host<?> host = ServerBootstrap.open(config, heap.budget(), store, environment);
             try {
                 return new MemberServer(config, heap, stop, store, host);
             } catch (StartupException | RuntimeException failed) {

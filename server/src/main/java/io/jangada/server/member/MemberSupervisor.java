@@ -4,6 +4,7 @@ import io.jangada.kv.engine.EngineException;
 import io.jangada.node.Stop;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.datadir.ServerEnvironment;
 import io.jangada.server.datadir.StoreDirectory;
 import io.jangada.server.memory.MemoryBudget;
 
@@ -110,7 +111,9 @@ public final class MemberSupervisor implements AutoCloseable {
 
     private Run startRun(@Nullable EngineException corruption) throws StartupException {
         Run started = new Run(new StoreDirectory(config, heap.budget(), corruption));
-        started.member.complete(MemberServer.start(config, heap, started, started.store));
+        started.member.complete(
+                MemberServer.start(
+                        config, heap, ServerEnvironment.system(), started, started.store));
         return started;
     }
 

@@ -4,6 +4,7 @@ import io.jangada.embedded.internal.host.Host;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.memory.MemoryBudget;
+import io.jangada.server.support.TestMember;
 
 /** Opens a member's directory without starting the member. */
 public final class TestHosts {
@@ -12,7 +13,7 @@ public final class TestHosts {
     public static Host<?> open(ServerConfig config) throws StartupException {
         MemoryBudget budget = MemoryBudget.ofJvm();
         try (StoreDirectory store = new StoreDirectory(config, budget, null)) {
-            return ServerBootstrap.open(config, budget, store);
+            return ServerBootstrap.open(config, budget, store, TestMember.environment());
         }
     }
 }

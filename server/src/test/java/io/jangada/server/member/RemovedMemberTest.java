@@ -11,6 +11,7 @@ import io.jangada.node.Stop;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
+import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
 
@@ -86,7 +87,11 @@ final class RemovedMemberTest {
                                 .formatted(founderUrl, Integer.toString(port)),
                         "--initial-cluster-state=existing");
         arguments.addAll(List.of(flags));
-        return MemberServer.start(ConfigLoader.load(Flags.read(arguments, Map.of())), stop);
+        return MemberServer.start(
+                ConfigLoader.load(Flags.read(arguments, Map.of())),
+                MemoryBudget.ofJvm(),
+                TestMember.environment(),
+                stop);
     }
 
     private String endOf(String directory) throws Exception {

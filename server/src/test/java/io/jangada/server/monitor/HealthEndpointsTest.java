@@ -222,6 +222,7 @@ final class HealthEndpointsTest {
         }
     }
 
+    /** Starts a member in the shipped environment, unlike {@link TestMember}. */
     private static MemberServer start(List<String> flags) throws StartupException {
         return MemberServer.start(
                 ConfigLoader.load(Flags.read(flags, Map.of())),

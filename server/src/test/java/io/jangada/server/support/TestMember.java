@@ -10,11 +10,13 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.jangada.client.Client;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Node;
+import io.jangada.node.storage.Limits;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
+import io.jangada.server.datadir.ServerEnvironment;
 import io.jangada.server.etcd.Services;
 import io.jangada.server.etcd.state.PublishAttributes;
 import io.jangada.server.etcd.state.Replica;
@@ -23,6 +25,8 @@ import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.memory.MemoryBudget;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -39,14 +43,28 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** A complete member that runs in this JVM on free ports, by default as a cluster of one. */
+/**
+ * A complete member that runs in this JVM on free ports, by default as a cluster of one. It differs
+ * from a shipped member only in its small log segments and in the flags of {@link #arguments}.
+ */
 public final class TestMember implements AutoCloseable {
+
+    /** The smallest that hold the largest entry of a shipped member, in whole MiB. */
+    private static final Limits SMALL_SEGMENTS =
+            new Limits(
+                    9 << 20,
+                    512 << 10,
+                    Limits.DEFAULT.payloadBytesMax(),
+                    Limits.DEFAULT.queueBytesMax(),
+                    Limits.DEFAULT.batchBytesMax(),
+                    Limits.DEFAULT.recentBytesMax(),
+                    Limits.DEFAULT.fetchesMax());
+
     private final ServerConfig config;
     private final MemberServer member;
     private final InetSocketAddress address;
     private final ManagedChannel channel;
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private @Nullable HttpClient http;
 
     private TestMember(ServerConfig config, MemberServer member) {
         this.config = config;
@@ -173,11 +191,18 @@ public final class TestMember implements AutoCloseable {
                 MemberServer.start(
                         config,
                         budget,
+                        environment(),
                         (reason, cause) -> {
                             throw new IllegalStateException(reason, cause);
                         }));
     }
 
+    /** The system's environment, with log segments that are quick to create and to recover. */
+    public static ServerEnvironment environment() {
+        return new ServerEnvironment(ServerEnvironment.system().host(), SMALL_SEGMENTS);
+    }
+
+    /** Returns the flags of a cluster of one with quick elections and cheap password hashes. */
     public static List<String> arguments(Path directory, int peerPort, String... flags) {
         String peer = "http://127.0.0.1:" + peerPort;
         List<String> arguments =
@@ -190,7 +215,8 @@ public final class TestMember implements AutoCloseable {
                                 "--initial-advertise-peer-urls=" + peer,
                                 "--initial-cluster=default=" + peer,
                                 "--heartbeat-interval=10",
-                                "--election-timeout=50"));
+                                "--election-timeout=50",
+                                "--bcrypt-cost=4"));
         arguments.addAll(List.of(flags));
         return arguments;
     }
@@ -208,11 +234,19 @@ public final class TestMember implements AutoCloseable {
     }
 
     public HttpResponse<String> http(String method, int port, String path) throws Exception {
-        return http.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                        .method(method, HttpRequest.BodyPublishers.noBody())
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        return httpClient()
+                .send(
+                        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                                .method(method, HttpRequest.BodyPublishers.noBody())
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString());
+    }
+
+    private synchronized HttpClient httpClient() {
+        if (http == null) {
+            http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        }
+        return http;
     }
 
     public String body(String path) throws Exception {
@@ -243,7 +277,11 @@ public final class TestMember implements AutoCloseable {
     @Override
     public void close() {
         channel.shutdownNow();
-        http.shutdownNow();
+        synchronized (this) {
+            if (http != null) {
+                http.shutdownNow();
+            }
+        }
         try {
             channel.awaitTermination(5, TimeUnit.SECONDS);
         } catch (InterruptedException stopped) {

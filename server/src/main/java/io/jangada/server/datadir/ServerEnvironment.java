@@ -1,0 +1,18 @@
+package io.jangada.server.datadir;
+
+import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.node.storage.Limits;
+import io.jangada.server.peer.NettyPeerSockets;
+
+/**
+ * What a member runs on, and no flag chooses.
+ *
+ * @param host the clock, the threads and the sockets
+ * @param logLimits the sizes of the write-ahead log; the memory budget may lower its buffers
+ */
+public record ServerEnvironment(HostEnvironment host, Limits logLimits) {
+    /** The environment of the shipped server. */
+    public static ServerEnvironment system() {
+        return new ServerEnvironment(HostEnvironment.system(NettyPeerSockets::new), Limits.DEFAULT);
+    }
+}
