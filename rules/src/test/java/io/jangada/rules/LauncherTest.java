@@ -85,11 +85,31 @@ final class LauncherTest {
     }
 
     @Test
-    void reportsMissingMavenInOneLine() throws Exception {
+    void reportsAFailedDownloadOfMavenInOneLine() throws Exception {
         sandbox.jdk("jvm/jdk", "25");
-        assertFails(
-                run("demo"),
-                "cannot build: no mvn on the PATH; install Apache Maven 3.8.7 or newer");
+        ScriptSandbox.script(sandbox.tree().resolve("mvnw"), "echo 'Failed to fetch' >&2; exit 1");
+        assertFails(run("demo"), "cannot build: cannot download Maven, is there a network?");
+    }
+
+    @ParameterizedTest
+    @CsvSource({", true", "3.6.3, true", "3.8.6, true", "3.8.7, false", "3.10.0, false"})
+    void buildsWithTheWrapperUnlessASuitableMavenIsInstalled(String installed, boolean wrapper)
+            throws Exception {
+        sandbox.jdk("jvm/jdk", "25");
+        if (installed != null) {
+            sandbox.command("mvn", "echo 'Apache Maven " + installed + "'; " + building("client"));
+        }
+        Path home = folder.resolve("downloaded maven");
+        ScriptSandbox.script(
+                Files.createDirectories(home.resolve("bin")).resolve("mvn"),
+                "echo wrapper; " + building("client"));
+        ScriptSandbox.script(
+                sandbox.tree().resolve("mvnw"), "echo 'Maven home: " + home + "'; echo Java");
+
+        assertThat(run("version").exit()).isZero();
+
+        assertThat(sandbox.tree().resolve("target/build.log"))
+                .hasContent(wrapper ? "wrapper" : "Apache Maven " + installed);
     }
 
     @Test
@@ -592,7 +612,7 @@ final class LauncherTest {
     }
 
     private void maven(String body) throws IOException {
-        sandbox.command("mvn", body);
+        sandbox.maven(body);
     }
 
     /** Returns shell commands that create the build output of one module. */

@@ -42,7 +42,7 @@ final class ScriptSandbox {
                             .findFirst()
                             .orElseThrow(
                                     () -> new AssertionError("the host has no command " + command));
-            command(command, "exec " + real + " \"$@\"");
+            Files.createSymbolicLink(bin.resolve(command), real);
         }
         environment.put("PATH", bin.toString());
         environment.put("HOME", folder.resolve("home").toString());
@@ -83,6 +83,11 @@ final class ScriptSandbox {
         script(bin.resolve(name), body);
     }
 
+    /** Installs a fake Maven, which runs {@code body} for everything but its version. */
+    void maven(String body) throws IOException {
+        command("mvn", "[[ $* != --version ]] || { echo 'Apache Maven 3.8.7'; exit; }\n" + body);
+    }
+
     /** Creates a fake JDK that the launcher accepts, whose {@code java} prints its arguments. */
     Path jdk(String where, String version) throws IOException {
         Path home = folder.resolve(where);
@@ -95,6 +100,7 @@ final class ScriptSandbox {
     }
 
     static void script(Path file, String body) throws IOException {
+        Files.deleteIfExists(file); // It may be a link to a command of the host.
         Files.writeString(file, "#!/bin/bash\n" + body + "\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
