@@ -52,14 +52,12 @@ class CounterExampleTest {
 
     @Test
     void pageShowsThisCode() throws IOException {
-        Path root = Path.of("..");
         String source =
-                Files.readString(
-                        root.resolve("node/src/test/java/io/jangada/node/CounterExampleTest.java"));
+                Files.readString(Path.of("src/test/java/io/jangada/node/CounterExampleTest.java"));
         String example =
                 source.split("// Example: begin\n", 2)[1].split("    // Example: end", 2)[0];
 
-        assertThat(Files.readString(root.resolve("docs/node.md")))
+        assertThat(Files.readString(Path.of("../docs/node.md")))
                 .contains(example.stripTrailing().stripIndent());
     }
 }

@@ -6,82 +6,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.jangada.rules.ScriptSandbox.Run;
 
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * Runs a copy of {@code ./check} in a sandbox, with a fake Maven that writes the reports that each
- * test needs.
- */
-final class CheckScriptTest {
-    private static final List<String> TOOLS =
-            List.of(
-                    "awk",
-                    "dirname",
-                    "bash",
-                    "cat",
-                    "chmod",
-                    "cp",
-                    "find",
-                    "git",
-                    "grep",
-                    "mkdir",
-                    "mktemp",
-                    "nice",
-                    "readlink",
-                    "rm",
-                    "sed",
-                    "sleep",
-                    "touch",
-                    "tr",
-                    "xargs",
-                    "wc");
-
-    @TempDir Path folder;
-    private ScriptSandbox sandbox;
-
-    @BeforeEach
-    void createCloneWithOneModule() throws Exception {
-        sandbox = new ScriptSandbox(folder, TOOLS);
-        sandbox.jdk("jvm/jdk", "25");
-        for (String file : List.of("check", "jangada", ".ci/run", ".gitignore")) {
-            sandbox.copy(file);
-        }
-        sandbox.write("pom.xml", "<googlejavaformat.version>2.0.0</googlejavaformat.version>");
-        sandbox.write("raft/pom.xml", "<project/>");
-        sandbox.write(
-                "raft/src/test/java/RaftLogTest.java",
-                "class RaftLogTest {\n    @Test\n    void a() {}\n}\n");
-        sandbox.write("target/formatter-2.0.0/complete", "");
-        git("init", "-q");
-        git("add", ".");
-        for (String tool :
-                List.of(
-                        "etcd",
-                        "etcdctl",
-                        "strace",
-                        "faketime",
-                        "xfs_io",
-                        "nft",
-                        "ip",
-                        "curl",
-                        "patroni",
-                        "npm",
-                        "shellcheck",
-                        "kube-apiserver",
-                        "kubectl",
-                        "weed")) {
-            sandbox.command(tool, "");
-        }
-        fakeMavenReports("surefire", "tests=\"7\" errors=\"0\" skipped=\"2\" failures=\"0\"");
-    }
-
+/** The parts of {@code ./check}, and what it reports. */
+final class CheckScriptTest extends CheckScriptTestBase {
     @Test
     void lastLineSummarisesTestCounts() throws Exception {
         Run run = sandbox.run("check");
@@ -113,7 +45,7 @@ final class CheckScriptTest {
         assertFails(
                 sandbox.run("check", "--only", "format", "--only", "scripts"),
                 "raft/src/test/java/RaftLogTest.java",
-                "3 scripts",
+                "7 scripts",
                 "FAILED: format scripts");
     }
 
@@ -128,8 +60,7 @@ final class CheckScriptTest {
     void hidesTheLintersClassesFromTheCompiledCode() throws Exception {
         Path jar = Path.of(Test.class.getProtectionDomain().getCodeSource().getLocation().toURI());
         sandbox.write("target/Probe.java", "class Probe { org.junit.jupiter.api.Test field; }");
-        sandbox.command(
-                "mvn",
+        sandbox.maven(
                 """
                 case $* in
                   *-Plinter*) mkdir target/linter && cp '%s' target/linter ;;
@@ -145,8 +76,7 @@ final class CheckScriptTest {
 
     @Test
     void printsMavensErrorsAndNotItsRoutineLines() throws Exception {
-        sandbox.command(
-                "mvn",
+        sandbox.maven(
                 "[[ $* == *=slow* ]] || exit 0; echo '[INFO] Running'; echo '[ERROR] broken'");
 
         assertThat(sandbox.run("check", "--only", "slow").out())
@@ -159,7 +89,7 @@ final class CheckScriptTest {
         Path mounts = Path.of("/proc/mounts");
         assumeTrue(Files.exists(mounts) && Files.isWritable(Path.of("/dev/shm")));
         assumeFalse(Files.readString(mounts).matches("(?s).* /dev/shm [^\n]*noexec.*"));
-        sandbox.command("mvn", "for word; do [[ $word != -Dit.clusters=* ]] || echo $word; done");
+        sandbox.maven("for word; do [[ $word != -Dit.clusters=* ]] || echo $word; done");
         sandbox.environment().put("JANGADA_SYSTEM_ROOT", sandbox.tree() + "/target");
         setMemory(8 << 20, "max");
         sandbox.command("df", "echo; echo tmpfs 0 0 8388607");
@@ -188,7 +118,7 @@ final class CheckScriptTest {
 
     @Test
     void rowMayRunForHours() throws Exception {
-        sandbox.command("mvn", "echo \"$*\"");
+        sandbox.maven("echo \"$*\"");
         assertThat(sandbox.run("check", "--row", "27").out())
                 .contains("-Dtest.seconds.max=14400", "-Done.test.seconds.max=14400");
     }
@@ -196,7 +126,7 @@ final class CheckScriptTest {
     @Test
     void ignoresReportsOfEarlierRun() throws Exception {
         Run first = sandbox.run("check");
-        sandbox.command("mvn", "exit 0");
+        sandbox.maven("exit 0");
         assertThat(first.out()).endsWith("\n5 passed, 0 failed, 2 skipped\n");
         assertThat(sandbox.run("check", "--only", "slow").out())
                 .endsWith("\n0 passed, 0 failed, 0 skipped\n");
@@ -204,7 +134,8 @@ final class CheckScriptTest {
 
     @Test
     void failsIfModuleTestsDidNotRun() throws Exception {
-        sandbox.command("mvn", "exit 0");
+        sandbox.write("raft/target/surefire-reports/TEST-io.jangada.RaftLogTest.xml", "");
+        sandbox.maven("exit 0");
         assertFails(
                 sandbox.run("check"),
                 "did not run: raft/src/test/java/RaftLogTest.java",
@@ -241,8 +172,7 @@ final class CheckScriptTest {
     @Test
     void longCoreTestsRunBesideEarlierPartsAndCountInTheirOwn() throws Exception {
         sandbox.command("uname", "echo Darwin");
-        sandbox.command(
-                "mvn",
+        sandbox.maven(
                 """
                 [[ $* == *reports=pending* ]] || exit 0
                 mkdir -p raft/target/pending
@@ -282,10 +212,15 @@ final class CheckScriptTest {
     }
 
     @Test
-    void reportsFailureOfEitherParallelMavenRun() throws Exception {
-        for (String side : List.of("skip.cores", "skip.adapters")) {
-            sandbox.command("mvn", "[[ $* != *" + side + "* ]] || { echo crashed; exit 1; }");
+    void reportsFailureOfAnyParallelMavenRun() throws Exception {
+        addModule("node", "");
+        addModule("server", "${skip.adapters}");
+        for (String module : List.of("raft", "node", "server")) {
+            sandbox.maven("[[ $* != *io/jangada/" + module + "/* ]] || { echo crashed; exit 1; }");
             assertFails(sandbox.run("check", "--only", "slow"), "crashed", "FAILED: slow");
+        }
+        for (String side : List.of("skip.cores", "skip.adapters")) {
+            sandbox.maven("[[ $* != *" + side + "* ]] || { echo crashed; exit 1; }");
             assertFails(sandbox.run("check", "--only", "long"), "crashed", "FAILED: long");
         }
     }
@@ -300,8 +235,7 @@ final class CheckScriptTest {
                 echo "tried $*"
                 [[ $* != *reconfigure-after-election* ]]
                 """);
-        sandbox.command(
-                "mvn",
+        sandbox.maven(
                 """
                 [[ $* == *=slow* ]] || exit 0
                 for _ in {1..200}; do [[ -e target/seeding ]] && exit; sleep 0.05; done
@@ -335,8 +269,7 @@ final class CheckScriptTest {
                             at org.Assert.fail(Assert.java:1)
                             at a.LogTest.truncates(LogTest.java:42)
                         """);
-        sandbox.command(
-                "mvn",
+        sandbox.maven(
                 "sleep 0.05; d=raft/target/surefire-reports; mkdir -p $d; cp '%s' $d/TEST-a.xml"
                         .formatted(report));
         assertThat(
@@ -355,8 +288,22 @@ final class CheckScriptTest {
     }
 
     @Test
+    void listsTheThirtySlowestClasses() throws Exception {
+        sandbox.maven(
+                """
+                sleep 0.05; d=raft/target/surefire-reports; mkdir -p $d
+                for i in {1..31}; do
+                  echo "<testsuite time=\\"$i.5\\" tests=\\"1\\">" >$d/TEST-io.jangada.raft.T$i.xml
+                done
+                """);
+        assertThat(sandbox.run("check", "--only", "slow").out())
+                .contains("in seconds:\n   31.5 raft.T31\n   30.5 raft.T30\n")
+                .contains("    2.5 raft.T2\n== seconds");
+    }
+
+    @Test
     void failsIfBuildFails() throws Exception {
-        sandbox.command("mvn", "exit 1");
+        sandbox.maven("exit 1");
         assertFails(
                 sandbox.run("check"),
                 "== build: FAILED",
@@ -377,7 +324,7 @@ final class CheckScriptTest {
 
     @Test
     void failsIfWorkingTreeChanges() throws Exception {
-        sandbox.command("mvn", "mkdir -p raft/target/surefire-reports; echo x > left-behind");
+        sandbox.maven("mkdir -p raft/target/surefire-reports; echo x > left-behind");
         assertFails(
                 sandbox.run("check", "--only", "slow"),
                 "the tracked tree changed",
@@ -401,7 +348,8 @@ final class CheckScriptTest {
 
         assertFails(
                 sandbox.run("check", "--only", "scripts"),
-                "findings in .ci/run check jangada tools/new.sh",
+                "findings in .ci/run build-clone.sh check checks/",
+                "jangada tools/new.sh",
                 "FAILED: scripts");
     }
 
@@ -426,7 +374,7 @@ final class CheckScriptTest {
     @Test
     void exportsRequireToolsInContinuousIntegration() throws Exception {
         sandbox.environment().put("CI", "true");
-        sandbox.command("mvn", "echo \"required: $JANGADA_REQUIRE_TOOLS\"");
+        sandbox.maven("echo \"required: $JANGADA_REQUIRE_TOOLS\"");
         assertThat(sandbox.run("check", "--only", "slow").out()).contains("required: 1");
     }
 
@@ -440,11 +388,6 @@ final class CheckScriptTest {
         assertThat(part.err()).contains("no such part: nothing");
     }
 
-    private static void assertFails(Run run, String... expected) {
-        assertThat(run.exit()).as(run.toString()).isEqualTo(1);
-        assertThat(run.out()).contains(expected);
-    }
-
     @Test
     void rowOptionRunsTestOfScoreboardRow() throws Exception {
         fakeMavenReports("failsafe", "tests=\"1\" errors=\"0\" skipped=\"0\" failures=\"0\"");
@@ -453,7 +396,7 @@ final class CheckScriptTest {
         assertThat(good.exit()).isZero();
         fakeMavenReports("failsafe", "tests=\"2\" errors=\"0\" skipped=\"0\" failures=\"1\"");
         assertThat(sandbox.run("check", "--row", "27").exit()).isEqualTo(1);
-        sandbox.command("mvn", "echo \"$@\"");
+        sandbox.maven("echo \"$@\"");
         Run none = sandbox.run("check", "--row", "27");
         assertThat(none.exit()).isEqualTo(1);
         assertThat(none.out())
@@ -462,27 +405,5 @@ final class CheckScriptTest {
         Run unknown = sandbox.run("check", "--row", "3");
         assertThat(unknown.exit()).isEqualTo(1);
         assertThat(unknown.err()).contains("no such row: 3; use one of ");
-    }
-
-    private void fakeMavenReports(String plugin, String counts) throws IOException {
-        String reports = "raft/target/" + plugin + "-reports";
-        String suite = "<testsuite name=\"RaftLogTest\" time=\"0.1\" " + counts + ">";
-        // The pause makes the report newer than the start of the part, even with coarse file times.
-        sandbox.command(
-                "mvn",
-                "[[ $* != *=fuzz* ]] || exit 0; sleep 0.05; mkdir -p "
-                        + reports
-                        + "; echo '"
-                        + suite
-                        + "' > "
-                        + reports
-                        + "/TEST-io.jangada.RaftLogTest.xml");
-    }
-
-    private void git(String... arguments) throws Exception {
-        Run run =
-                ScriptSandbox.awaitResult(
-                        sandbox.start(sandbox.bin().resolve("git"), sandbox.tree(), arguments));
-        assertThat(run.exit()).as(run.toString()).isZero();
     }
 }

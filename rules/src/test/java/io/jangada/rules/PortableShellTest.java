@@ -37,7 +37,15 @@ final class PortableShellTest {
             Pattern.compile("(?<!\\+\"?)\\$\\{(\\w+)\\[[@*]]}");
 
     @ParameterizedTest
-    @ValueSource(strings = {"jangada", "build-clone.sh", "check"})
+    @ValueSource(
+            strings = {
+                "jangada",
+                "build-clone.sh",
+                "check",
+                "checks/changes.sh",
+                "checks/maven.sh",
+                "checks/reports.sh"
+            })
     void scriptUsesNothingThatMacOsLacks(String path) {
         assertThat(violations(SourceTree.read(ProjectModule.root().resolve(path)))).isEmpty();
     }

@@ -1,0 +1,137 @@
+#!/bin/bash
+# Compiles and tests through Maven. ./check sources this file.
+# shellcheck disable=SC2154
+
+huge_pages=''
+if grep -qs '\[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then huge_pages=-XX:+UseTransparentHugePages; fi
+end_to_end=(failsafe:integration-test failsafe:verify)
+core_tests=(-Dskip.adapters "-Dtest.pages=$huge_pages" surefire:test)
+adapter_tests=(-Dskip.cores)
+adapter_forks=1
+niceness=0
+maven_jvm=-XX:TieredStopAtLevel=1
+compiled=''
+
+# compile [linted]: builds the sources, tests and jars that have changed, with NullAway or with all of Error Prone.
+compile() {
+  local module stamp=${1-compiled} stale=()
+  local -a options=(package -DskipTests)
+  [[ $stamp == linted ]] || options+=(-Derrorprone.filter=-XepDisableAllChecks)
+  [[ $compiled != linted && $compiled != "$stamp" ]] || return 0
+  for module in $(modules); do
+    has_stamp "$module" "$stamp" "$(source_fingerprint "$module")" || stale+=("$module")
+  done
+  rm -f target/built
+  # Maven would keep deleted resources and libraries, and classes that ./jangada compiled without the checks.
+  for module in ${stale[@]+"${stale[@]}"}; do rm -rf "$module/target"; done
+  maven_with_linter "${options[@]}" || return 1
+  for module in ${stale[@]+"${stale[@]}"}; do
+    write_stamp "$module" compiled "$(source_fingerprint "$module")"
+    [[ $stamp == compiled ]] || cp "$module/target/compiled.stamp" "$module/target/$stamp.stamp"
+  done
+  cp -p "$checksums" target/built
+  compiled=$stamp
+}
+
+# javac loads its plugins anew for each compilation, and the JIT starts over, unless they are on the JVM's own class path. Only
+# _JAVA_OPTIONS can override the class path that mvn sets. Error Prone's caches serve one compilation at a time.
+# Maven gives a Java module no class path, so javac would compile against the JVM's unless env.class.path names another.
+maven_with_linter() {
+  local home jar path=''
+  rm -rf target/linter
+  maven -N -Plinter dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory=target/linter || return 1
+  home=$(maven --version | sed -n 's/^Maven home: //p')
+  for jar in "$home"/boot/*.jar target/linter/*.jar; do path+=:$jar; done
+  _JAVA_OPTIONS="${_JAVA_OPTIONS-} -Denv.class.path=target/linter \"-Djava.class.path=${path#:}\"" \
+    maven_jvm="-XX:FreqInlineSize=100 -XX:InlineSmallCode=500 $huge_pages" maven "$@" 2>&1 | sed '/^Picked up _JAVA_OPTIONS/d'
+}
+
+# side_by_side NICENESS MODULES OPTION...: tests the modules in three parallel Maven processes. The adapter modules' tests depend on
+# real time and mostly wait. The core modules' tests use the remaining CPU, and half of them belong to node. In a single process each
+# module would wait for its dependencies' tests.
+side_by_side() {
+  local cores_niceness=$1 module node='' cores='' adapters=''
+  for module in $2; do
+    if grep -q 'skip\.adapters' "$module/pom.xml"; then
+      adapters+=" $module"
+    elif [[ $module == node ]]; then
+      node=$module
+    else
+      cores+=" $module"
+    fi
+  done
+  shift 2
+  # A pipeline, so that all processes receive Ctrl-C and a failure of any counts.
+  {
+    niceness=$cores_niceness only_in "$node" test_cores "$@" >&3 \
+      | niceness=$cores_niceness only_in "$cores" test_cores "$@" >&3 \
+      | only_in "$adapters" test_adapters "$@"
+  } 3>&1
+}
+
+# only_in MODULES COMMAND...: limits a command that runs tests to those of the modules, whose packages have their names.
+only_in() {
+  local module unit='' end_to_end_tests=''
+  for module in $1; do
+    unit+=",io/jangada/$module/**/*Test" end_to_end_tests+=",io/jangada/$module/**/*IT"
+  done
+  [[ ! $unit ]] || "${@:2}" "-Dtest=${unit#,}" "-Dit.test=${end_to_end_tests#,}" \
+    -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
+}
+
+test_cores() {
+  maven_tests "${core_tests[@]}" "$@"
+}
+
+test_adapters() {
+  maven_tests "${adapter_tests[@]}" "-Dtest.forks=$adapter_forks" surefire:test "${end_to_end[@]}" "$@"
+}
+
+# with_tmpfs COMMAND...: keeps the files of the adapter modules' tests in memory, if there is room. They start about a thousand
+# members, and on a shared disk each one's new log segments delay the fsyncs of all the others.
+with_tmpfs() (
+  if tmpfs_has_room && ! grep -qs ' /dev/shm .*noexec' /proc/mounts && tmpfs=$(mktemp -d /dev/shm/check.XXXXXX); then
+    trap 'rm -rf "$tmpfs"' EXIT
+    # PostgreSQL runs as another user.
+    chmod 755 "$tmpfs"
+    adapter_tests+=("-Dtest.files=-Djava.io.tmpdir=$tmpfs" "-Dit.clusters=$tmpfs")
+  fi
+  "$@"
+)
+
+# The size of a tmpfs is only a limit: its files also need memory, and count against the cgroup.
+tmpfs_has_room() {
+  local needed_kib=$((8 << 20)) mount_kib available_kib limit_mib
+  mount_kib=$({ df -Pk /dev/shm | awk 'NR == 2 { print $4 }'; } 2>/dev/null)
+  available_kib=$(awk '$1 == "MemAvailable:" { print $2 }' "${JANGADA_SYSTEM_ROOT-}/proc/meminfo" 2>/dev/null)
+  ((${mount_kib:-0} >= needed_kib && ${available_kib:-0} >= needed_kib)) || return 1
+  limit_mib=$("$BASH" -c "source ./jangada && find_memory_limit && echo \$limit_mib") || return 0
+  ((limit_mib << 10 >= needed_kib))
+}
+
+# Runs Maven goals on the compiled tree. The jars already exist; jar:jar only attaches them for the dependent modules.
+maven_tests() {
+  local logger=-Dorg.slf4j.simpleLogger.log.org.apache.maven.plugin
+  maven --projects '!.' "$logger.surefire=info" "$logger.failsafe=info" jar:jar "$@" | show_progress
+}
+
+# Passes Maven's warnings and errors on, and reduces the rest to a line every 15 seconds.
+show_progress() {
+  local line classes=0 shown=$SECONDS
+  while IFS= read -r line; do
+    [[ $line == *'[INFO] '* ]] || printf '%s\n' "$line"
+    [[ $line == *'Tests run:'*' in io.jangada.'* ]] || continue
+    classes=$((classes + 1))
+    ((SECONDS - shown >= 15)) || continue
+    shown=$SECONDS
+    printf '   %3d:%02d %4d test classes, up to %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$classes" "${line##* in io.jangada.}"
+  done
+}
+
+# A failed test does not stop the build, so every module is tested. Failures are counted from the reports.
+maven() {
+  mkdir -p target
+  JAVA_HOME=$jdk MAVEN_OPTS="-XX:+UseParallelGC $maven_jvm -XX:ReservedCodeCacheSize=256m --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED" \
+    nice -n "$niceness" mvn --batch-mode --no-transfer-progress -Dstyle.color=never -Dorg.slf4j.simpleLogger.defaultLogLevel=warn \
+    --fail-at-end -Dmaven.test.failure.ignore=true "$@" </dev/null
+}
