@@ -4,6 +4,7 @@ import io.jangada.database.internal.engine.CheckpointImage;
 import io.jangada.database.internal.engine.CopyContext;
 import io.jangada.database.internal.engine.DatabaseEngine;
 import io.jangada.database.internal.engine.EngineRestorer;
+import io.jangada.database.internal.engine.FirstEngine;
 import io.jangada.database.internal.engine.PendingResults;
 import io.jangada.database.internal.legacy.StoreConverter;
 import io.jangada.database.internal.salvage.StoreSalvager;
@@ -34,8 +35,8 @@ import java.util.function.LongSupplier;
 
 /**
  * A {@link Database} that keeps its store in a storage engine. At cluster version 1 the store is on
- * the heap and the engine directory stays empty. When the version rises, the store is converted in
- * small steps while commands continue.
+ * the heap and no engine is active. When the version rises, the store is converted in small steps
+ * while commands continue. A new member avoids that with {@link #startOnDisk}.
  *
  * <p>The apply thread calls all methods, except where one says otherwise. A failure of the engine
  * is thrown as an {@link EngineException}, at the latest by the next {@link #maintain}, whichever
@@ -54,6 +55,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     private final EngineDirectory directory;
     private final long cacheBytes;
     private final ConversionListener listener;
+    private final FirstEngine firstEngine;
     private final StoreConverter converter;
     private final StoreSalvager salvager;
     private final PendingResults pendingResults = new PendingResults();
@@ -72,10 +74,14 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     private Position committed = Position.NONE;
     private long discardedResultsUpTo;
 
+    /** Whether the database has been given a command or a snapshot. */
+    private boolean used;
+
     /** Whether the last {@link #maintain} left nothing to do. Any thread may read it. */
     private volatile boolean maintained;
 
     private enum Origin {
+        NEW_STORE,
         CONVERSION,
         RESTORE,
         SALVAGE
@@ -129,6 +135,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
                         cacheBytes,
                         usableBytes,
                         stepBytes);
+        this.firstEngine = new FirstEngine(copies);
         this.salvager = new StoreSalvager(copies);
         this.converter = new StoreConverter(copies, listener);
     }
@@ -159,6 +166,33 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         }
     }
 
+    /**
+     * Lets the store begin in an engine, without a conversion, if cluster version 2 precedes the
+     * first command and the first snapshot, as it does in a cluster that is founded at that
+     * version. The first {@link #maintain} creates the engine, and the commit of that version
+     * activates it. Otherwise the engine is deleted, and the store begins on the heap.
+     *
+     * <p>Call this on the starting thread, if {@link #open} has found nothing and the member allows
+     * version 2.
+     *
+     * @throws IllegalStateException if the database has an engine, or has been given a command or a
+     *     snapshot
+     */
+    public void startOnDisk() {
+        if (used || current != null) {
+            throw new IllegalStateException("only a new, empty database can start on disk");
+        }
+        firstEngine.expect();
+    }
+
+    /** Called before a command or a snapshot changes the store. */
+    private void markUsed() {
+        if (!used) {
+            used = true;
+            firstEngine.discard();
+        }
+    }
+
     /** The position of the last {@link #commit}, or else the one that {@link #open} returned. */
     public Position position() {
         return committed;
@@ -177,6 +211,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
 
     /** See {@link Database#apply(long, Bytes, ResultBudget)}. */
     public Result apply(long index, Bytes command, ResultBudget budget) {
+        markUsed();
         Result result;
         try {
             result = database.apply(index, command, budget);
@@ -240,15 +275,21 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         return database.resultCodec();
     }
 
-    /** Starts the conversion at version 2. A small store is converted before this returns. */
+    /** Moves the store to an engine at version 2. A small one is there when this returns. */
     @Override
     public void clusterVersionRaised(int version) {
         database.clusterVersionRaised(version);
-        if (version >= ENGINE_CLUSTER_VERSION && current == null) {
-            DatabaseEngine converted = converter.begin();
-            if (converted != null) {
-                switchTo(converted, database.auth(), Origin.CONVERSION);
-            }
+        if (version < ENGINE_CLUSTER_VERSION || current != null) {
+            return;
+        }
+        DatabaseEngine first = firstEngine.take();
+        if (first != null) {
+            switchTo(first, database.auth(), Origin.NEW_STORE);
+            return;
+        }
+        DatabaseEngine converted = converter.begin();
+        if (converted != null) {
+            switchTo(converted, database.auth(), Origin.CONVERSION);
         }
     }
 
@@ -346,6 +387,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     }
 
     private boolean maintainOnHeap() {
+        firstEngine.prepare();
         DatabaseEngine converted = converter.maintain();
         if (converted == null) {
             return database.maintain() || converter.hasWork();
@@ -465,6 +507,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
      */
     @Override
     public Loader restorer(int clusterVersion) {
+        markUsed();
         converter.cancel();
         salvager.cancel();
         abortImport();

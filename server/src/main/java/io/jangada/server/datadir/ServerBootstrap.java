@@ -316,6 +316,7 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
                 !stored.isEmpty()
                         && stored.getLast().voters().stream().allMatch(record.memberId()::equals);
         store.completeOpen(storage.identity(), !isOnlyVoter || !storage.isLost());
+        store.startOnDiskIfNew(storage);
         storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
     }
 

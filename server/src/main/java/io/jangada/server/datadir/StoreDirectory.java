@@ -8,6 +8,7 @@ import io.jangada.node.internal.driver.CommitHint;
 import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Recovery;
 import io.jangada.raft.Bytes;
 import io.jangada.rocksdb.RocksDbDirectory;
@@ -264,6 +265,16 @@ public final class StoreDirectory implements AutoCloseable {
         Bytes owner = StoreOwner.encode(identity);
         database.setRecord(StoreOwner.RECORD, owner);
         opened = true;
+    }
+
+    /** Lets a store that the log builds from its first entry begin in an engine, if it may. */
+    void startOnDiskIfNew(Opening.Recovered storage) {
+        if (config.maxClusterVersion() >= DurableDatabase.ENGINE_CLUSTER_VERSION
+                && !database.isDurable()
+                && storage.snapshot() == null
+                && !storage.isLost()) {
+            database.startOnDisk();
+        }
     }
 
     /**

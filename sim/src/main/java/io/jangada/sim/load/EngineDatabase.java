@@ -57,6 +57,9 @@ public record EngineDatabase(DurableDatabase database, Checker checker, Choice c
     @Override
     public Position open() {
         Position position = database.open();
+        if (!database.isDurable()) {
+            database.startOnDisk();
+        }
         checker.onOpened(position.index());
         return position;
     }
