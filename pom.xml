@@ -125,6 +125,7 @@
       <dependency><groupId>io.jangada</groupId><artifactId>backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.jangada</groupId><artifactId>simtools</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>web</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
@@ -218,7 +219,7 @@
             <forkedProcessTimeoutInSeconds>${test.seconds.max}</forkedProcessTimeoutInSeconds>
           </configuration>
         </plugin>
-        <!-- Copies a module's runtime dependencies for the launcher; server, client, playground, bench, sim and examples enable it. -->
+        <!-- Copies a module's runtime dependencies for the launcher; server, client, playground, bench, simtools and examples enable it. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
@@ -362,10 +363,10 @@
         <module>web</module>
         <module>playground</module>
         <module>backup</module>
+        <module>simtools</module>
         <module>server</module>
         <module>e2e</module>
         <module>bench</module>
-        <module>mutants</module>
         <module>rules</module>
       </modules>
     </profile>
@@ -466,7 +467,7 @@
             <version>2.9.3</version>
             <configuration>
               <projectType>application</projectType>
-              <excludeArtifactId>micrometer,spring,examples,e2e,bench,mutants,rules</excludeArtifactId>
+              <excludeArtifactId>micrometer,spring,examples,e2e,bench,simtools,rules</excludeArtifactId>
               <includeProvidedScope>false</includeProvidedScope>
               <includeLicenseText>true</includeLicenseText>
               <outputFormat>json</outputFormat>

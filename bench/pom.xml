@@ -26,7 +26,7 @@
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>com.alipay.sofa</groupId><artifactId>jraft-core</artifactId></dependency>
     <!-- OverloadIT publishes its result on the scoreboard. -->
-    <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>simtools</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>

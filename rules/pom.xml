@@ -29,7 +29,7 @@
     <dependency><groupId>io.jangada</groupId><artifactId>micrometer</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>playground</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>rocksdb</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>simtools</artifactId><scope>test</scope></dependency>
     <dependency>
       <groupId>io.jangada</groupId><artifactId>spring</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

@@ -10,30 +10,21 @@
   </parent>
   <artifactId>sim</artifactId>
   <name>Jangada sim</name>
-  <description>The deterministic simulator, the model checker, mutation testing and the scoreboard.</description>
+  <description>The deterministic simulator, with a testkit for the state machines of applications.</description>
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
-    <!-- The tools of the command line. Applications use the other packages. -->
-    <undocumented.packages>*.explore,*.history,*.load,*.model,*.mutants,*.nemesis,*.script,*.storage,*.load.*,*.explore.*,*.internal,*.internal.*</undocumented.packages>
+    <!-- The simulator's own workloads and checks. Applications use the other packages. -->
+    <undocumented.packages>*.history,*.load,*.model,*.script,*.load.*,*.internal,*.internal.*</undocumented.packages>
     <!-- Tests run two seeds at a time, each with the disks of up to seven members in memory, and have used 0.8 GiB. -->
     <test.heap>2g</test.heap>
   </properties>
   <dependencies>
-    <!-- Other modules need this only to compile. The simulator also needs it at run time, to compile mutants. -->
-    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>database</artifactId></dependency>
     <!-- Not optional: Answer.Failed, which embedders use, holds an enum of the client. -->
     <dependency><groupId>io.jangada</groupId><artifactId>client</artifactId></dependency>
-    <!-- Only the command line loads these two. -->
-    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><optional>true</optional></dependency>
-    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><optional>true</optional></dependency>
   </dependencies>
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-      </plugin>
       <!-- Adds the trace formatter, so that scenarios are written in the format that the tests of raft run, and the harness of the log. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

@@ -11,7 +11,7 @@ import io.jangada.bench.load.OpenLoopLoad.RunCounts;
 import io.jangada.bench.scenario.OverloadBench;
 import io.jangada.bench.scenario.OverloadResult;
 import io.jangada.bench.scenario.OverloadResult.LoadLevel;
-import io.jangada.sim.RealProcessRow;
+import io.jangada.simtools.RealProcessRow;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -46,8 +46,7 @@ import java.util.stream.Stream;
  * violation.
  */
 final class ArchitectureTest {
-    private static final Set<String> MODULES_WITHOUT_CODE =
-            Set.of("bom", "e2e", "mutants", "rules");
+    private static final Set<String> MODULES_WITHOUT_CODE = Set.of("bom", "e2e", "rules");
 
     /** The only class of {@code node} that starts threads. */
     private static final Set<String> THREADS =

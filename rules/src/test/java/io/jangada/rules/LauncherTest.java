@@ -398,7 +398,7 @@ final class LauncherTest {
     @Test
     void simulatorUsesParallelCollector() throws Exception {
         sandbox.jdk("jvm/jdk", "25");
-        maven(building("sim"));
+        maven(building("simtools"));
         assertThat(run("sim").out().lines())
                 .contains("-XX:+UseParallelGC")
                 .doesNotContain("-XX:+UseG1GC");

@@ -35,7 +35,8 @@ enum ProjectModule {
     BACKUP,
     SERVER,
     BENCH,
-    SIM;
+    SIM,
+    SIMTOOLS;
 
     /** The core modules, on which safety depends. They must not use third-party code. */
     static final Set<ProjectModule> WITHOUT_DEPENDENCIES = EnumSet.of(RAFT, KV, NODE, DATABASE);
@@ -60,6 +61,7 @@ enum ProjectModule {
             case PLAYGROUND -> Set.of(SIM, WEB);
             case BENCH -> Set.of(SERVER, CLIENT);
             case SIM -> Set.of(DATABASE, CLIENT);
+            case SIMTOOLS -> Set.of(SIM);
         };
     }
 

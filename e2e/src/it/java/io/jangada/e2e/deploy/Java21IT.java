@@ -57,9 +57,9 @@ final class Java21IT {
     void seedGivesTheSameRunAsOnJava25() {
         String[] arguments = {"sim", "--seed", "7", "--workload", "database", "--trace"};
 
-        List<String> trace = run(JAVA_21, "sim", arguments).lines().toList();
+        List<String> trace = run(JAVA_21, "simtools", arguments).lines().toList();
         List<String> expected =
-                run(System.getProperty("java.home"), "sim", arguments).lines().toList();
+                run(System.getProperty("java.home"), "simtools", arguments).lines().toList();
 
         assertThat(trace).hasSizeGreaterThan(1000);
         assertThat(trace).isEqualTo(expected);

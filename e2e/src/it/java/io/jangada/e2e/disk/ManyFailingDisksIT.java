@@ -9,7 +9,7 @@ import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.Strace;
 import io.jangada.e2e.support.WriteAudit;
 import io.jangada.e2e.support.WriteLoad;
-import io.jangada.sim.RealProcessRow;
+import io.jangada.simtools.RealProcessRow;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.BeforeAll;

@@ -3,7 +3,7 @@ package io.jangada.e2e.disk;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.EngineActivity;
 import io.jangada.e2e.support.LoopDisks;
-import io.jangada.sim.RealProcessRow;
+import io.jangada.simtools.RealProcessRow;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

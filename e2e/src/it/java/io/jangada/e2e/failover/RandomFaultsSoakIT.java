@@ -2,7 +2,7 @@ package io.jangada.e2e.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.sim.RealProcessRow;
+import io.jangada.simtools.RealProcessRow;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.LatencyProbeClients;
-import io.jangada.sim.RealProcessRow;
+import io.jangada.simtools.RealProcessRow;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

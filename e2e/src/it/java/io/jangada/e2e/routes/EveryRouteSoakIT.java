@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.MemoryCgroup;
 import io.jangada.server.memory.MemoryBudget;
-import io.jangada.sim.RealProcessRow;
+import io.jangada.simtools.RealProcessRow;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 /**
  * Flips bytes in every file and truncates every file, and checks that recovery never returns a
  * wrong entry and never stays silent. It samples every seventh byte for speed; row 14 of the
- * scoreboard in module sim tries them all.
+ * scoreboard in module simtools tries them all.
  */
 final class StorageCorruptionTest {
     private static final int STEP = 7;

@@ -2,8 +2,6 @@ package io.jangada.sim.seed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.sim.nemesis.DurableMachineRow;
-import io.jangada.sim.storage.RowTally;
 import io.jangada.sim.world.DurableCase;
 import io.jangada.sim.world.World;
 
@@ -51,19 +49,5 @@ final class DurableWorkloadsTest {
             unreached.removeIf(each -> run.coverage().of(each.label()) > 0);
         }
         assertThat(unreached).isEmpty();
-    }
-
-    @Test
-    void rowPassesOnlyIfItReachesEveryCase() {
-        DurableMachineRow row = new DurableMachineRow(1);
-        RowTally tally = row.run();
-        assertThat(tally.violations()).isEmpty();
-        tally.count("runs", DurableMachineRow.RUNS_REQUIRED);
-        assertThat(row.passed(tally)).isFalse();
-
-        for (DurableCase each : DurableCase.values()) {
-            tally.count(each.label());
-        }
-        assertThat(row.passed(tally)).isTrue();
     }
 }

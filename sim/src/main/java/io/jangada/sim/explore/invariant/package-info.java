@@ -1,5 +1,0 @@
-/** The safety invariants of docs/rules.md, over the states and transitions of the model. */
-@NullMarked
-package io.jangada.sim.explore.invariant;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * What the model checker explores: the bounds, the state of a server and of its disk, and the
- * effect of one event on it.
- */
-@NullMarked
-package io.jangada.sim.explore.model;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.jangada.sim.nemesis;
-
-import org.jspecify.annotations.NullMarked;

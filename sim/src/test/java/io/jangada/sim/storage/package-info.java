@@ -1,4 +1,0 @@
-@NullMarked
-package io.jangada.sim.storage;
-
-import org.jspecify.annotations.NullMarked;

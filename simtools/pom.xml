@@ -1,0 +1,43 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.jangada</groupId>
+    <artifactId>jangada</artifactId>
+    <version>0.7.0</version>
+  </parent>
+  <artifactId>simtools</artifactId>
+  <name>Jangada simtools</name>
+  <description>The commands of the simulator, the model checker, mutation testing and the scoreboard. Not published.</description>
+  <properties>
+    <!-- Java21IT runs a seed with these commands on JDK 21. -->
+    <maven.compiler.release>21</maven.compiler.release>
+    <!-- Tests run seeds and mutants, each with the disks of up to seven members in memory. -->
+    <test.heap>2g</test.heap>
+  </properties>
+  <dependencies>
+    <!-- Other modules need this only to compile. This one also needs it at run time, to compile mutants. -->
+    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>compile</scope></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId></dependency>
+    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+      </plugin>
+      <!-- KnownMutantsTest loads an agent into its own JVM. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <argLine>${test.jvm} -Djdk.attach.allowAttachSelf=true -XX:+EnableDynamicAgentLoading</argLine>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,510 @@
+package io.jangada.simtools;
+
+import static io.jangada.simtools.Main.print;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.gson.Gson;
+
+import io.jangada.sim.check.Violation;
+import io.jangada.sim.script.FailureTrace;
+import io.jangada.sim.seed.Draw;
+import io.jangada.sim.seed.Family;
+import io.jangada.sim.seed.RunPlan;
+import io.jangada.sim.seed.SavedSeed;
+import io.jangada.sim.seed.Scene;
+import io.jangada.sim.seed.SeedRunner;
+import io.jangada.sim.seed.SeedSelection;
+import io.jangada.sim.seed.WorkloadKind;
+import io.jangada.sim.world.MinimumActivity;
+import io.jangada.sim.world.Profile;
+import io.jangada.sim.world.Variant;
+import io.jangada.sim.world.World;
+
+import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+/** The {@code sim} command: runs simulator seeds and shrinks the first one that fails. */
+@Command(
+        name = "sim",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Simulates whole clusters deterministically, on virtual time.",
+            "The members run the production code. One seed determines the disks, network,",
+            "clocks, clients and faults of a run. The invariants are checked after every",
+            "event, and the cluster must recover once the faults end."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  jangada sim --seeds 1000                 run a mix of all fault families",
+            "  jangada sim --seed 17 --trace            replay one seed, print every event",
+            "  jangada sim --family power --minutes 10",
+            "  jangada sim --family crash --workload database",
+            "  jangada sim --file sim/src/test/resources/seeds.txt",
+            "  jangada sim --seeds 10000 --resume       continue an interrupted run",
+            "  jangada sim --mutants                    try up to 2,000 seeds on each mutant",
+            "  jangada sim --mutant M2,X3 --seeds 50",
+            "  jangada sim --mutant M2 --seed 1         show the failure report for a mutant",
+            "",
+            "Exit status: 0 if all checks pass, 1 if one fails or an argument is invalid."
+        })
+final class SimCommand implements Callable<Integer> {
+    private static final long SECOND_NANOS = 1_000_000_000L;
+    private static final int MUTANT_SEEDS = 2_000;
+
+    @Option(
+            names = "--seeds",
+            paramLabel = "N",
+            description = "Number of seeds to run (default: 100, or up to 2,000 for each mutant).")
+    @Nullable Long seeds;
+
+    @Option(names = "--from", paramLabel = "SEED", description = "First seed to run (default: 1).")
+    long from = 1;
+
+    @Option(names = "--seed", paramLabel = "SEED", description = "Run only this seed.")
+    @Nullable Long seed;
+
+    @Option(
+            names = "--worlds",
+            paramLabel = "VERSION",
+            description =
+                    "Version of the scenario generator that the seed belongs to. The command fails"
+                        + " if this build has another version, where the seed would be a different"
+                        + " run (default: no check).")
+    @Nullable Integer generatorVersion;
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Run the seeds listed in this file, one per line as FAMILY SEED.")
+    @Nullable Path file;
+
+    @Option(
+            names = "--minutes",
+            paramLabel = "M",
+            description =
+                    "Stop after this many minutes; with --mutants, the limit for each mutant"
+                            + " (default: no limit).")
+    @Nullable Double minutes;
+
+    @Option(
+            names = "--family",
+            paramLabel = "NAME",
+            completionCandidates = FamilyNames.class,
+            description =
+                    "Family of faults to inject (default: mix, which draws from several families)."
+                            + " One of: ${COMPLETION-CANDIDATES}.")
+    String family = "mix";
+
+    @Option(
+            names = "--workload",
+            paramLabel = "NAME",
+            description =
+                    "Run only this workload: key-value, database, rolling-upgrade (key-value while"
+                        + " the members are upgraded one by one), disk-rollback (key-value while"
+                        + " disks are wiped, rolled back and cloned), sessions (clients retry their"
+                        + " writes in sessions), durable (sessions on a state machine that keeps"
+                        + " its state on disk), durable-database or durable-sessions (database or"
+                        + " sessions with the store on a storage engine), shortcuts (key-value, at"
+                        + " times with one member that lacks fast failover), repair (key-value"
+                        + " while the logs of all members are damaged), consistency (members"
+                        + " compare their stores, some of which diverge), or hosts (three groups"
+                        + " share each machine and its log). By default each seed of the mix runs"
+                        + " the first two, every seventh of a series also hosts, and the other"
+                        + " families run key-value.")
+    @Nullable String workload;
+
+    @Option(
+            names = "--profile",
+            paramLabel = "NAME",
+            description =
+                    "What the members are made of: shipped (the default), as real members are, or"
+                            + " legacy, for seeds that were saved up to release 0.5.0.")
+    String profile = "shipped";
+
+    @Option(
+            names = "--variant",
+            paramLabel = "NAME",
+            completionCandidates = VariantNames.class,
+            description =
+                    "The accident or mix of releases besides the family's faults (default: each"
+                            + " seed draws one). One of: ${COMPLETION-CANDIDATES}.")
+    @Nullable String variant;
+
+    @Option(
+            names = "--mutants",
+            description =
+                    "Run the mutants: insert each bug of simtools/mutants into the code and check"
+                            + " that an invariant catches it.")
+    boolean mutants;
+
+    @Option(
+            names = "--mutant",
+            paramLabel = "ID",
+            split = ",",
+            description = "Run only the mutants with these ids, such as M2,X3. Implies --mutants.")
+    List<String> mutantIds = List.of();
+
+    @Option(
+            names = "--write",
+            description =
+                    "Write the results to docs/scoreboard.md. With --mutants, start at the first"
+                            + " seed instead of each mutant's known killing seed.")
+    boolean write;
+
+    @Option(names = "--long", description = "Simulate ten minutes for each seed instead of one.")
+    boolean longer;
+
+    @Option(
+            names = "--resume",
+            description = "Continue an interrupted run that had the same options.")
+    boolean resume;
+
+    @Option(
+            names = "--progress",
+            paramLabel = "FILE",
+            description = "Checkpoint file for --resume (default: a file in target/sim).")
+    @Nullable Path checkpointFile;
+
+    @Option(
+            names = "--failure-file",
+            paramLabel = "FILE",
+            description =
+                    "Where to save the steps of a failing seed for \"jangada playground\" (default:"
+                            + " a file in target/sim).")
+    @Nullable Path failureFile;
+
+    @Option(names = "--trace", description = "Print every event. Requires --seed.")
+    boolean trace;
+
+    @Option(
+            names = "--threads",
+            paramLabel = "N",
+            description = "Number of worker threads (default: one for each core).")
+    int threads = Runtime.getRuntime().availableProcessors();
+
+    /** Supplies the values of {@code --family} for the help text. */
+    static final class FamilyNames implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Stream.of(Family.values()).map(Family::displayName).iterator();
+        }
+    }
+
+    /** Supplies the values of {@code --variant} for the help text. */
+    static final class VariantNames implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Variant.words().iterator();
+        }
+    }
+
+    @Override
+    public Integer call() throws InterruptedException, IOException {
+        SeedSelection chosen;
+        try {
+            chosen = select(Family.of(family), Profile.of(profile));
+            family = chosen.family().displayName();
+        } catch (IllegalArgumentException unknown) {
+            return Main.fail(String.valueOf(unknown.getMessage()));
+        }
+        if (trace && seed == null) {
+            return Main.fail("--trace requires --seed");
+        }
+        if ((seeds != null && seeds < 1) || (minutes != null && minutes <= 0) || threads < 1) {
+            return Main.fail("--seeds, --minutes and --threads must be positive");
+        }
+        boolean mutating = mutants || !mutantIds.isEmpty();
+        boolean whole =
+                mutants
+                        ? mutantIds.isEmpty()
+                        : seeds != null && seeds >= CoverageChecks.SEEDS_TO_PUBLISH;
+        if (write && (!whole || seed != null || file != null)) {
+            return Main.fail(
+                    "--write requires --seeds 1000 or more, or --mutants with all mutants");
+        }
+        if (workload != null && (write || mutating)) {
+            return Main.fail("--workload cannot be combined with --write, --mutants or --mutant");
+        }
+        if ((variant != null || chosen.profile() != Profile.SHIPPED) && (write || mutating)) {
+            return Main.fail(
+                    "--profile and --variant cannot be combined with --write, --mutants or"
+                            + " --mutant");
+        }
+        if (variant != null && file != null) {
+            return Main.fail("--variant cannot be combined with --file");
+        }
+        if (seed != null && mutantIds.size() == 1) {
+            String id = mutantIds.getFirst();
+            return SingleMutantRun.runSeed(id, seed, failureFile(id + "-" + seed));
+        }
+        if (mutating) {
+            int each = (int) Math.min(Integer.MAX_VALUE, seeds == null ? MUTANT_SEEDS : seeds);
+            long timeout = minutes == null ? Long.MAX_VALUE : (long) (minutes * 60 * SECOND_NANOS);
+            return new MutantSuiteRun(mutantIds, from, each, timeout, threads, recordedCommand())
+                    .run(write);
+        }
+        try {
+            if (generatorVersion != null) {
+                SavedSeed.requireGeneratorVersion(generatorVersion);
+            }
+            if (file != null) {
+                return runSeedFile(file);
+            }
+        } catch (SavedSeed.UnusableSeedException unusable) {
+            return Main.fail((file == null ? "" : file + ": ") + unusable.getMessage());
+        } catch (NoSuchFileException missing) {
+            return Main.fail("no such file: " + missing.getMessage());
+        }
+        return seed == null ? runMany(chosen) : runOne(chosen, seed);
+    }
+
+    private SeedSelection select(Family faults, Profile members) {
+        return new SeedSelection(
+                faults,
+                workload == null ? null : WorkloadKind.of(workload),
+                members,
+                variant == null ? null : Variant.of(variant));
+    }
+
+    private long lengthNanos() {
+        return longer ? 10 * SeedRunner.FAULT_PHASE_NANOS : SeedRunner.FAULT_PHASE_NANOS;
+    }
+
+    /** Runs each seed listed in the file, and shrinks the first one that fails. */
+    private int runSeedFile(Path seeds) throws IOException, SavedSeed.UnusableSeedException {
+        for (SavedSeed next : SavedSeed.parse(Files.readAllLines(seeds), Profile.of(profile))) {
+            family = next.family().displayName();
+            int exit = runOne(select(next.family(), next.profile()), next.seed());
+            if (exit != 0) {
+                return exit;
+            }
+        }
+        return 0;
+    }
+
+    private int runOne(SeedSelection chosen, long number) {
+        Scene scene = Draw.scene(chosen.family(), number, lengthNanos());
+        for (RunPlan plan : chosen.plans(number)) {
+            int exit = runOne(scene, plan);
+            if (exit != 0) {
+                return exit;
+            }
+        }
+        return 0;
+    }
+
+    private int runOne(Scene scene, RunPlan plan) {
+        World<?> world = plan.world(scene);
+        if (trace) {
+            print("running " + plan.options());
+            world.withTrace(Main::print);
+        }
+        World.Run run = world.run();
+        print(
+                "seed %d%s: %,d events, %.1f simulated s, %d leaders, %,d writes acknowledged, trace %016x"
+                        .formatted(
+                                scene.seed(),
+                                plan.workload() == WorkloadKind.DATABASE
+                                        ? " (database workload)"
+                                        : "",
+                                run.events(),
+                                run.nanos() / 1e9,
+                                run.leaders(),
+                                run.acknowledged(),
+                                run.trace()));
+        if (run.coverage().of(World.UNDECIDED) > 0) {
+            return Main.fail(
+                    "no invariant was violated, but the linearizability check of the client history"
+                            + " was undecided");
+        }
+        return run.violation() == null ? 0 : reportFailure(scene, plan, run, run.violation());
+    }
+
+    private int runMany(SeedSelection chosen) throws InterruptedException, IOException {
+        long last = seeds == null && minutes != null ? Long.MAX_VALUE : from + seedCount() - 1;
+        long end =
+                minutes == null
+                        ? Long.MAX_VALUE
+                        : System.nanoTime() + (long) (minutes * 60 * SECOND_NANOS);
+        SeedCheckpoint checkpoint = checkpoint(last);
+        SeedResultAggregator aggregator = new SeedResultAggregator(checkpoint, from);
+        try {
+            aggregator.begin(resume);
+        } catch (SeedCheckpoint.CannotResumeException unfit) {
+            return Main.fail(String.valueOf(unfit.getMessage()));
+        }
+        try (ParallelTasks<SeedResult> workers =
+                new ParallelTasks<>(n -> run(chosen, n), aggregator.nextSeed(), last, threads)) {
+            while (aggregator.nextSeed() <= last && System.nanoTime() < end) {
+                SeedResult done = workers.next();
+                List<RunPlan> plans = chosen.plansInSeries(done.scene().seed());
+                World.Run latest = done.runs().getLast();
+                if (latest.violation() != null) {
+                    checkpoint.delete();
+                    RunPlan plan = plans.get(done.runs().size() - 1);
+                    return reportFailure(done.scene(), plan, latest, latest.violation());
+                }
+                String missed = MinimumActivity.shortfall(done.runs().getFirst());
+                if (missed != null) {
+                    checkpoint.delete();
+                    return Main.fail(missed);
+                }
+                aggregator.add(done);
+            }
+        }
+        if (aggregator.nextSeed() <= last) {
+            aggregator.save();
+        } else {
+            checkpoint.delete();
+        }
+        SeedStatistics statistics = aggregator.statistics();
+        int exit = report(statistics, (double) aggregator.elapsedNanos() / SECOND_NANOS);
+        if (exit == 0) {
+            exit =
+                    CoverageChecks.checkCases(
+                            statistics, chosen.family(), chosen.workloads().getLast());
+        }
+        if (exit == 0 && chosen.samplesHosts()) {
+            exit = CoverageChecks.checkCases(statistics, chosen.family(), WorkloadKind.HOSTS);
+        }
+        if (write && exit == 0) {
+            Path root = Main.root().toAbsolutePath();
+            for (var entry : statistics.metricCounts().entrySet()) {
+                MetricMeasurement.of(
+                                entry.getKey(),
+                                recordedCommand(),
+                                root,
+                                aggregator.elapsedNanos(),
+                                entry.getValue())
+                        .write(root, entry.getKey());
+            }
+            print("wrote " + ScoreboardPage.FILE);
+        }
+        return exit;
+    }
+
+    /** Returns this {@code --write} command with the options that choose its runs. */
+    String recordedCommand() {
+        return "./jangada sim"
+                + (mutants ? " --mutants" : "")
+                + (seeds == null ? "" : " --seeds " + seeds)
+                + (from == 1 ? "" : " --from " + from)
+                + (Family.of(family) == Family.MIX ? "" : " --family " + family)
+                + (longer ? " --long" : "")
+                + (minutes == null ? "" : " --minutes " + minutes)
+                + " --write";
+    }
+
+    private SeedCheckpoint checkpoint(long last) throws IOException {
+        String which = last == Long.MAX_VALUE ? "all" : String.valueOf(seedCount());
+        String options =
+                "--family %s --from %d --seeds %s%s"
+                        .formatted(family, from, which, longer ? " --long" : "");
+        String name = "%s-%d-%s%s.json".formatted(family, from, which, longer ? "-long" : "");
+        if (workload != null) {
+            options += " --workload " + workload;
+            name = workload + "-" + name;
+        }
+        if (variant != null) {
+            options += " --variant " + variant;
+            name = "variant-" + variant + "-" + name;
+        }
+        if (Profile.of(profile) != Profile.SHIPPED) {
+            options += " --profile " + profile;
+            name = profile + "-" + name;
+        }
+        String code = SeedCheckpoint.codeChecksum(System.getProperty("java.class.path"));
+        return new SeedCheckpoint(
+                requireNonNullElse(checkpointFile, outputFile(name)), code, options);
+    }
+
+    /**
+     * The outcome of one seed.
+     *
+     * @param runs one for each of its plans, up to the first that failed
+     * @param nanos how long the first run took
+     */
+    record SeedResult(Scene scene, List<World.Run> runs, long nanos) {}
+
+    private SeedResult run(SeedSelection chosen, long number) {
+        long started = System.nanoTime();
+        Scene scene = Draw.scene(chosen.family(), number, lengthNanos());
+        List<RunPlan> plans = chosen.plansInSeries(number);
+        List<World.Run> runs = new ArrayList<>();
+        runs.add(plans.getFirst().world(scene).run());
+        long nanos = System.nanoTime() - started;
+        while (runs.size() < plans.size() && runs.getLast().violation() == null) {
+            runs.add(plans.get(runs.size()).world(scene).run());
+        }
+        return new SeedResult(scene, runs, nanos);
+    }
+
+    private long seedCount() {
+        return seeds == null ? 100 : seeds;
+    }
+
+    private int report(SeedStatistics statistics, double seconds) {
+        statistics.reportLines().forEach(Main::print);
+        print("");
+        print(
+                "%,d seeds of family %s in %.1f s: no invariant violated"
+                        .formatted(statistics.runs(), family, seconds));
+        if (statistics.events() == 0 || statistics.checks() == 0) {
+            return Main.fail(
+                    "the run is inconclusive: no event was simulated or no invariant was checked");
+        }
+        return CoverageChecks.checkCoverage(statistics);
+    }
+
+    private int reportFailure(Scene scene, RunPlan plan, World.Run run, Violation violation) {
+        print("");
+        print("seed %d: %s".formatted(scene.seed(), violation));
+        print(
+                "to reproduce: ./jangada sim --family %s --seed %d%s --worlds %d %s"
+                        .formatted(
+                                family,
+                                scene.seed(),
+                                longer ? " --long" : "",
+                                Draw.WORLDS,
+                                plan.options()));
+        List<FailureTrace> traces = new ArrayList<>();
+        FailureReport.lines(scene, plan, run.nanos(), violation, traces::add).forEach(Main::print);
+        Path saved =
+                failureFile("%s-%d-%s".formatted(family, scene.seed(), plan.workload().word()));
+        traces.forEach(steps -> save(steps, saved));
+        return 1;
+    }
+
+    private Path failureFile(String name) {
+        return requireNonNullElse(failureFile, outputFile("failure-" + name + ".json"));
+    }
+
+    private static Path outputFile(String name) {
+        return Main.root().resolve("target/sim").resolve(name);
+    }
+
+    private static void save(FailureTrace steps, Path target) {
+        print("");
+        try {
+            Files.createDirectories(target.toAbsolutePath().resolveSibling(""));
+            Files.writeString(target, new Gson().toJson(steps));
+            print("to step through it: ./jangada playground " + target);
+        } catch (IOException failed) {
+            print("cannot save the steps to %s: %s".formatted(target, failed));
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** The safety invariants of docs/rules.md, over the states and transitions of the model. */
+@NullMarked
+package io.jangada.simtools.explore.invariant;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,32 @@
+package io.jangada.simtools.mutants;
+
+import java.util.Locale;
+
+/**
+ * The test engine that is expected to kill a mutant. Engines are called by class name, so that they
+ * can be loaded together with the mutated code.
+ */
+public enum MutantEngine {
+    /** Seeds of one family of the simulator. */
+    SIM(io.jangada.sim.seed.SeedRunner.class.getName()),
+    /** The model checker within given bounds. */
+    EXPLORE(io.jangada.simtools.explore.ModelCheckerEntryPoint.class.getName()),
+    /** The exhaustive checks of the write-ahead log. */
+    STORAGE(io.jangada.simtools.storage.StorageCheckEntryPoint.class.getName());
+
+    private final String entryClassName;
+
+    MutantEngine(String entryClassName) {
+        this.entryClassName = entryClassName;
+    }
+
+    /** Returns the name of the class that has the engine's static {@code run} method. */
+    String entryClassName() {
+        return entryClassName;
+    }
+
+    /** Returns the engine's name as written in a mutant file. */
+    String keyword() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,112 @@
+package io.jangada.simtools.nemesis;
+
+import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
+import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
+
+import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.world.Setup;
+import io.jangada.sim.world.Trouble;
+import io.jangada.sim.world.World;
+import io.jangada.simtools.storage.RowTally;
+import io.jangada.simtools.storage.SeededRow;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Scoreboard row 21: checks that reads are never stale under faulty clocks. ReadIndex reads run
+ * while clocks jump by up to an hour or run at half to twice their speed. Lease reads run at the
+ * largest drift that leases allow. Leaders are partitioned away repeatedly to force elections.
+ * Clocks never go back, because members read only monotonic clocks.
+ */
+public final class ClockFaultRow extends SeededRow {
+    private static final int PARTITIONS = 10;
+    private static final long INTERVAL_NANOS = 6 * SECOND;
+    private static final long PARTITION_NANOS = 3 * SECOND;
+    private static final long JUMP_MAX_NANOS = 3_600 * SECOND;
+
+    private static final String RUNS = "runs";
+    private static final String LEADERS = "leaders";
+    private static final String READ_INDEX_READS = "reads by read index, clocks at any pace";
+    private static final String LEASE_READS = "reads by lease, clocks within its bound";
+
+    /** Creates the row with {@code seeds} runs of each of its two scenarios. */
+    public ClockFaultRow(int seeds) {
+        super(
+                21,
+                "clocks that jump or drift",
+                seeds,
+                List.of(
+                        (seed, tally) -> run(seed, false, tally),
+                        (seed, tally) -> run(seed, true, tally)));
+    }
+
+    private static void run(long seed, boolean lease, RowTally tally) {
+        KeyedRandom choice = KeyedRandom.of(seed, "clocks", lease ? 1 : 0);
+        int members = choice.happens(0.5) ? 3 : 5;
+        List<Trouble> faults = new ArrayList<>();
+        List<Trouble.Link> links = FaultScenarioRun.linksOfLeader(members);
+        for (int cut = 0; cut < PARTITIONS; cut++) {
+            long at = SETTLED + cut * INTERVAL_NANOS + choice.between(0, SECOND);
+            for (int member = 1; member <= members; member++) {
+                double rate = lease ? World.LEASE_RATE_MAX : choice.logUniform(0.5, 2);
+                faults.add(new Trouble.Drift(at, member, rate));
+            }
+            if (lease) {
+                faults.add(new Trouble.Drift(at, 0, World.LEASE_RATE_MIN));
+            } else {
+                faults.add(new Trouble.Leap(at, choice.below(members + 1), drawJump(choice)));
+            }
+            faults.add(
+                    new Trouble.Cut(
+                            at + FaultScenarioRun.CORE.heartbeat(),
+                            PARTITION_NANOS,
+                            links,
+                            "cut off"));
+        }
+        long end = SETTLED + PARTITIONS * INTERVAL_NANOS + 2 * SECOND;
+        Setup setup = FaultScenarioRun.setup(members, end);
+        StaleReadDetector reader = new StaleReadDetector();
+        FaultScenarioRun result = reader.run(seed, setup, faults);
+        String name = lease ? "by lease" : "by read index";
+        tally.count(RUNS);
+        if (!result.checkSafety(tally, name)) {
+            return;
+        }
+        tally.count(LEADERS, result.run().leaders());
+        if (lease) {
+            tally.count(LEASE_READS, result.run().coverage().of("probe read-by-lease"));
+        } else {
+            tally.count(READ_INDEX_READS, reader.reads().size());
+        }
+        for (StaleReadDetector.ObservedRead read :
+                StaleReadDetector.staleReads(reader.reads(), result.operations())) {
+            tally.recordViolation("%s, seed %d: stale read %s".formatted(name, seed, read));
+        }
+    }
+
+    private static long drawJump(KeyedRandom choice) {
+        return choice.spread(FaultScenarioRun.CORE.heartbeat(), JUMP_MAX_NANOS);
+    }
+
+    @Override
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(LEASE_READS) > 0
+                && tally.of(READ_INDEX_READS) > 0
+                && tally.of(LEADERS) > tally.of(RUNS) * PARTITIONS / 2;
+    }
+
+    @Override
+    public String summary(Map<String, Long> counts) {
+        return format(
+                counts,
+                "%,d runs with %,d leaders; %,d ReadIndex reads while clocks jumped by up to an"
+                        + " hour and ran at 0.5 to 2 times their speed, %,d lease reads at 0.95 and"
+                        + " 1.05 times; 0 stale",
+                RUNS,
+                LEADERS,
+                READ_INDEX_READS,
+                LEASE_READS);
+    }
+}

@@ -1,0 +1,82 @@
+package io.jangada.simtools.nemesis;
+
+import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.load.KeyValueLoad;
+import io.jangada.sim.seed.Draw;
+import io.jangada.sim.seed.Family;
+import io.jangada.sim.seed.Scene;
+import io.jangada.sim.world.Setup;
+import io.jangada.sim.world.Trouble;
+import io.jangada.sim.world.World;
+import io.jangada.simtools.storage.RowTally;
+import io.jangada.simtools.storage.SeededRow;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Scoreboard row 12: all members repeatedly lose power at the same instant, under load. */
+public final class ClusterPowerCutRow extends SeededRow {
+    private static final long SECOND = 1_000_000_000L;
+    private static final int CUTS = 8;
+    private static final String HAS_LEADER_AGAIN = "led 5 s after all lost power";
+
+    /**
+     * @param runs the number of runs, each with eight power cuts
+     */
+    public ClusterPowerCutRow(int runs) {
+        super(
+                12,
+                "all members lose power at the same instant",
+                runs,
+                List.of(ClusterPowerCutRow::run));
+    }
+
+    /** Cuts the power every six seconds, at a random moment in the second of those seconds. */
+    private static void run(long seed, RowTally tally) {
+        Scene calm = Draw.scene(Family.CALM, seed, (6 * CUTS + 1) * SECOND);
+        List<Integer> all = IntStream.rangeClosed(1, calm.setup().members()).boxed().toList();
+        List<Trouble> cuts = new ArrayList<>();
+        for (long cut = 0; cut < CUTS; cut++) {
+            long moment = KeyedRandom.of(seed, "power", cut).between(0, 7 * SECOND / 10);
+            cuts.add(new Trouble.PowerCut((6 * cut + 1) * SECOND + moment, all, SECOND / 10));
+        }
+        KeyValueLoad.Size busy = new KeyValueLoad.Size(8, 8, SECOND / 20, 256);
+        World.Run run = new Scene(seed, withSlowDisks(calm.setup()), busy, cuts).world().run();
+        tally.count("cuts of power", CUTS);
+        tally.count("units pending at cuts", run.coverage().of("power cut units pending"));
+        FaultScenarioRun.record(tally, "seed " + seed, run, Stream.of(HAS_LEADER_AGAIN));
+    }
+
+    /** Makes each fsync take 2 to 20 ms, so that much data is not yet durable at most times. */
+    private static Setup withSlowDisks(Setup setup) {
+        Setup.Pace pace = setup.pace();
+        return setup.withPace(
+                new Setup.Pace(
+                        pace.threadMin(),
+                        pace.threadMax(),
+                        SECOND / 500,
+                        SECOND / 50,
+                        pace.netMin(),
+                        pace.netMax(),
+                        pace.ordered()));
+    }
+
+    @Override
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(HAS_LEADER_AGAIN) == tally.of("cuts of power");
+    }
+
+    @Override
+    public String summary(Map<String, Long> counts) {
+        return format(
+                counts,
+                "%,d power cuts, %,d writes, 0 lost; a leader was elected within 5 s after %,d of"
+                        + " the cuts",
+                "cuts of power",
+                "writes acknowledged",
+                HAS_LEADER_AGAIN);
+    }
+}

@@ -1,0 +1,95 @@
+package io.jangada.simtools.nemesis;
+
+import static io.jangada.simtools.nemesis.FaultScenarioRun.MS;
+import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
+import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
+
+import io.jangada.raft.Settings;
+import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.world.Trouble;
+import io.jangada.simtools.storage.RowTally;
+import io.jangada.simtools.storage.SeededRow;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Scoreboard row 19: links go down and up every 100 ms, either all links or those of two members
+ * out of five.
+ */
+public final class FlappingLinkRow extends SeededRow {
+    /** Timeouts so short that ten election timeouts fit within a client's request timeout. */
+    private static final Settings CORE = Settings.of(50, 300);
+
+    private static final long INTERVAL_NANOS = 100 * MS;
+    private static final long END = SETTLED + 30 * SECOND;
+    private static final int MEMBERS = 5;
+    private static final String STABLE = "runs with a stable majority";
+    private static final String ALL = "runs in which all links flap";
+    private static final String OPERATIONS = "operations beside a stable majority";
+    private static final String SLOW = "of these, slower than 10 election time-outs";
+    private static final String P99 = "milliseconds, the 99th percentile of the worst run";
+
+    /** Creates the row with {@code seeds} runs of each of its two scenarios. */
+    public FlappingLinkRow(int seeds) {
+        super(
+                19,
+                "links that flap every 100 ms",
+                seeds,
+                List.of(
+                        (seed, tally) -> run(seed, 2, tally),
+                        (seed, tally) -> run(seed, MEMBERS, tally)));
+    }
+
+    /** Runs one seed in which all links of the first {@code flapping} members flap. */
+    private static void run(long seed, int flapping, RowTally tally) {
+        KeyedRandom choice = KeyedRandom.of(seed, "flapping", flapping);
+        List<Trouble> cuts = new ArrayList<>();
+        for (long at = SETTLED; at < END; at += INTERVAL_NANOS) {
+            List<Trouble.Link> links = new ArrayList<>();
+            for (int from = 1; from <= MEMBERS; from++) {
+                for (int to = 1; to <= MEMBERS; to++) {
+                    if (from != to && Math.min(from, to) <= flapping && choice.happens(0.5)) {
+                        links.add(new Trouble.Link(from, to));
+                    }
+                }
+            }
+            cuts.add(new Trouble.Cut(at, INTERVAL_NANOS, links, "flap"));
+        }
+        FaultScenarioRun result =
+                FaultScenarioRun.of(
+                        seed,
+                        FaultScenarioRun.setup(MEMBERS, CORE, FaultScenarioRun.PACE, END),
+                        cuts);
+        boolean stable = flapping < MEMBERS;
+        tally.count(stable ? STABLE : ALL);
+        if (!result.checkSafety(tally, flapping + " members flap") || !stable) {
+            return;
+        }
+        List<Long> latencies = result.latencies(SETTLED, END);
+        long p99 = latencies.get(latencies.size() * 99 / 100);
+        long bound = 10 * CORE.electionTimeoutMin();
+        tally.count(OPERATIONS, latencies.size());
+        tally.count(SLOW, latencies.stream().filter(each -> each >= bound).count());
+        tally.recordMax(P99, p99 / MS);
+        if (p99 >= bound) {
+            tally.recordViolation(
+                    "seed %d: the 99th percentile is %d ms".formatted(seed, p99 / MS));
+        }
+    }
+
+    @Override
+    public String summary(Map<String, Long> counts) {
+        return format(
+                counts,
+                "%,d runs with all links flapping: safe; %,d runs with the links of 2 of 5 members"
+                    + " flapping: safe, p99 of the worst run %,d ms; of %,d operations, %,d took"
+                    + " longer than 10 election timeouts (3 s)",
+                ALL,
+                STABLE,
+                P99,
+                OPERATIONS,
+                SLOW);
+    }
+}

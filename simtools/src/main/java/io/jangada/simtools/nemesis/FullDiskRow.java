@@ -1,0 +1,137 @@
+package io.jangada.simtools.nemesis;
+
+import static io.jangada.simtools.nemesis.FaultScenarioRun.ELECTION_TIMEOUT;
+import static io.jangada.simtools.nemesis.FaultScenarioRun.MS;
+import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
+import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
+
+import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.load.KeyValueLoad;
+import io.jangada.sim.world.Trouble;
+import io.jangada.simtools.storage.RowTally;
+import io.jangada.simtools.storage.SeededRow;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Scoreboard row 10: a disk is full for 30 seconds and then has free space again. */
+public final class FullDiskRow extends SeededRow {
+    private static final long FAULT_NANOS = 30 * SECOND;
+    private static final long RESUME_MAX_NANOS = 10 * SECOND;
+
+    /**
+     * If all members stop at once, they restart after two election timeouts, and an election takes
+     * two more.
+     */
+    private static final long READ_GAP_MAX_NANOS = 5 * ELECTION_TIMEOUT;
+
+    /** Heavy enough to use up the preallocated segments quickly. */
+    private static final KeyValueLoad.Size HEAVY_LOAD =
+            new KeyValueLoad.Size(8, 8, SECOND / 25, 12 << 10);
+
+    private static final String CASES = "runs with a full disk";
+    private static final String FULL = "times that a disk had no room";
+    private static final String STOPPED = "members stopped by a write or force that found no room";
+    private static final String READ_GAP = "milliseconds without an answered read, at most";
+    private static final String WRITE_RESUMED = "milliseconds from room to the next write, at most";
+
+    /** Creates the row with {@code seeds} runs of each of its nine scenarios. */
+    public FullDiskRow(int seeds) {
+        super(10, "a full disk when creating a file, writing or calling fsync", seeds, scenarios());
+    }
+
+    /** The members whose disks are full. */
+    private enum Victim {
+        ONE,
+        LEADER,
+        ALL
+    }
+
+    /** The operation that fails for lack of space, in addition to every file creation. */
+    private enum FailingOperation {
+        FILES,
+        WRITE,
+        FORCE
+    }
+
+    private static List<SeededPart> scenarios() {
+        List<SeededPart> scenarios = new ArrayList<>();
+        for (Victim victim : Victim.values()) {
+            for (FailingOperation at : FailingOperation.values()) {
+                scenarios.add((seed, tally) -> run(seed, victim, at, tally));
+            }
+        }
+        return scenarios;
+    }
+
+    private static void run(long seed, Victim victim, FailingOperation what, RowTally tally) {
+        String name =
+                (what + " fails on the full disk of " + victim + ", seed " + seed)
+                        .toLowerCase(Locale.ROOT);
+        KeyedRandom choice = KeyedRandom.of(seed, "full " + victim + " " + what, 0);
+        int members = choice.happens(0.5) ? 3 : 5;
+        long at = SETTLED + choice.between(0, SECOND);
+        long end = at + FAULT_NANOS;
+        List<Trouble> schedule = new ArrayList<>();
+        int first = victim == Victim.LEADER ? 0 : 1;
+        for (int member = first; member <= (victim == Victim.ALL ? members : first); member++) {
+            schedule.add(new Trouble.FullDisk(at, FAULT_NANOS, member));
+            if (what != FailingOperation.FILES) {
+                SimDisk.Kind kind =
+                        what == FailingOperation.WRITE ? SimDisk.Kind.WRITE : SimDisk.Kind.FORCE;
+                SimDisk.Fault fault = SimDisk.Fault.NO_SPACE;
+                schedule.add(new Trouble.DiskFault(at, member, kind, "segment", fault));
+            }
+        }
+        int faults = (int) schedule.stream().filter(Trouble.DiskFault.class::isInstance).count();
+        FaultScenarioRun result =
+                FaultScenarioRun.of(
+                        seed,
+                        FaultScenarioRun.setup(members, end + RESUME_MAX_NANOS),
+                        HEAVY_LOAD,
+                        schedule);
+        tally.count(CASES);
+        if (!result.checkSafety(tally, name)) {
+            return;
+        }
+        tally.count(FULL, result.run().coverage().of("took effect FullDisk"));
+        long stopped = result.run().coverage().of("member stopped itself");
+        tally.count(STOPPED, stopped);
+        if (stopped > faults || result.run().coverage().of("start failed") > 0) {
+            tally.recordViolation("%s: %d stops for %d faults".formatted(name, stopped, faults));
+        }
+        long readGap = result.longestWithoutRead(at, end);
+        tally.recordMax(READ_GAP, readGap / MS);
+        if (readGap > READ_GAP_MAX_NANOS) {
+            tally.recordViolation("%s: no read for %d ms".formatted(name, readGap / MS));
+        }
+        if (result.writes(end, end + RESUME_MAX_NANOS) == 0) {
+            tally.recordViolation(
+                    "%s: no write succeeded within 10 s after space was freed".formatted(name));
+        } else {
+            tally.recordMax(
+                    WRITE_RESUMED, result.timeToFirstWrite(end, end + RESUME_MAX_NANOS) / MS);
+        }
+    }
+
+    @Override
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(FULL) >= tally.of(CASES);
+    }
+
+    @Override
+    public String summary(Map<String, Long> counts) {
+        return format(
+                counts,
+                "%,d runs: 0 lost; no member stopped twice (%,d stopped once, on a write or fsync);"
+                    + " longest gap between reads %,d ms; writes resumed within %,d ms after space"
+                    + " was freed (simulated)",
+                CASES,
+                STOPPED,
+                READ_GAP,
+                WRITE_RESUMED);
+    }
+}

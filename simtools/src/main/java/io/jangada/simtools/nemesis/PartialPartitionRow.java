@@ -1,0 +1,164 @@
+package io.jangada.simtools.nemesis;
+
+import static io.jangada.simtools.nemesis.FaultScenarioRun.ELECTION_TIMEOUT;
+import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
+import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
+
+import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.world.Trouble;
+import io.jangada.simtools.storage.RowTally;
+import io.jangada.simtools.storage.SeededRow;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Scoreboard row 18: partial partitions, in which some links are down but some member still reaches
+ * a majority.
+ */
+public final class PartialPartitionRow extends SeededRow {
+    private static final long FAULT_NANOS = 60 * SECOND;
+
+    /** The time that the cluster gets to adapt to the partition. */
+    private static final long SETTLING_NANOS = 10 * ELECTION_TIMEOUT;
+
+    private static final int NEW_TERMS_MAX = 3;
+    private static final String CASES = "clusters connected in part";
+    private static final String NEW_TERMS = "terms after settling, at most";
+    private static final String CHANGES = "changes of leader after settling";
+    private static final String WRITES = "writes acknowledged after settling";
+
+    /** The links that remain. */
+    private enum Topology {
+        /** Two pairs that cannot reach each other, and one member that reaches both. */
+        BRIDGE,
+        /** Each of five members reaches only its two neighbours. */
+        RING,
+        /** Five members in a line, each of which reaches only its neighbours. */
+        CHAIN,
+        /** Two of three links intermittently drop everything in one direction. */
+        FLAPS;
+
+        int members() {
+            return this == FLAPS ? 3 : 5;
+        }
+
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        private boolean isConnected(int one, int other) {
+            int apart = Math.abs(one - other);
+            return switch (this) {
+                case BRIDGE -> one == 3 || other == 3 || (one < 3) == (other < 3);
+                case RING -> apart == 1 || apart == 4;
+                case CHAIN -> apart == 1;
+                case FLAPS -> true;
+            };
+        }
+    }
+
+    /** Creates the row with {@code seeds} runs of each of its four scenarios. */
+    public PartialPartitionRow(int seeds) {
+        super(
+                18,
+                "partial partitions: bridges, rings, chains and links that flap in one direction",
+                seeds,
+                scenarios());
+    }
+
+    private static List<SeededPart> scenarios() {
+        List<SeededPart> scenarios = new ArrayList<>();
+        for (Topology topology : Topology.values()) {
+            scenarios.add((seed, tally) -> run(topology, seed, tally));
+        }
+        return scenarios;
+    }
+
+    private static void run(Topology topology, long seed, RowTally tally) {
+        KeyedRandom choice = KeyedRandom.of(seed, "partial " + topology.label(), 0);
+        long at = SETTLED + choice.between(0, SECOND);
+        long end = at + FAULT_NANOS;
+        List<Trouble> cuts =
+                topology == Topology.FLAPS ? flaps(choice, at, end) : cut(topology, at);
+        FaultScenarioRun result =
+                FaultScenarioRun.of(seed, FaultScenarioRun.setup(topology.members(), end), cuts);
+        tally.count(CASES);
+        if (!result.checkSafety(tally, topology.label())) {
+            return;
+        }
+        long settled = at + SETTLING_NANOS;
+        LeaderTimeline leaders = result.leaders();
+        long newTerms = leaders.termAt(end - 1) - leaders.termAt(settled);
+        long changes =
+                leaders.all().stream()
+                        .filter(tenure -> tenure.from() > settled && tenure.from() < end)
+                        .count();
+        long written = result.writes(settled, end);
+        tally.count(CHANGES, changes);
+        tally.recordMax(NEW_TERMS, newTerms);
+        tally.count(WRITES, written);
+        tally.recordMax(topology.label() + ": terms after settling, at most", newTerms);
+        if (newTerms > NEW_TERMS_MAX || leaders.at(end - 1) == null || written == 0) {
+            tally.recordViolation(
+                    "%s, seed %d: %d new terms and %d leader changes after settling, final leader %s, %d writes"
+                            .formatted(
+                                    topology.label(),
+                                    seed,
+                                    newTerms,
+                                    changes,
+                                    leaders.at(end - 1),
+                                    written));
+        }
+    }
+
+    private static List<Trouble> cut(Topology topology, long at) {
+        List<Trouble.Link> links = new ArrayList<>();
+        for (int from = 1; from <= topology.members(); from++) {
+            for (int to = 1; to <= topology.members(); to++) {
+                if (from != to && !topology.isConnected(from, to)) {
+                    links.add(new Trouble.Link(from, to));
+                }
+            }
+        }
+        return List.of(new Trouble.Cut(at, FAULT_NANOS, links, topology.label()));
+    }
+
+    /** Models a half-failed switch: two links each drop one direction for random periods. */
+    private static List<Trouble> flaps(KeyedRandom choice, long at, long end) {
+        List<Trouble.Link> links =
+                new ArrayList<>(
+                        List.of(
+                                new Trouble.Link(1, 2),
+                                new Trouble.Link(2, 3),
+                                new Trouble.Link(3, 1)));
+        links.remove(choice.below(links.size()));
+        List<Trouble> flaps = new ArrayList<>();
+        for (Trouble.Link link : links) {
+            Trouble.Link way =
+                    choice.happens(0.5) ? link : new Trouble.Link(link.to(), link.from());
+            long longest = choice.spread(ELECTION_TIMEOUT / 10, 5 * ELECTION_TIMEOUT);
+            for (long moment = at; moment < end; ) {
+                long down = Math.min(end - moment, choice.between(longest / 4, longest));
+                flaps.add(new Trouble.Cut(moment, down, List.of(way), "flap"));
+                moment += down + choice.between(longest / 4, longest);
+            }
+        }
+        flaps.sort((one, other) -> Long.compare(one.at(), other.at()));
+        return flaps;
+    }
+
+    @Override
+    public String summary(Map<String, Long> counts) {
+        return format(
+                counts,
+                "%,d clusters, each with a leader; after the first 10 election timeouts, at most"
+                        + " %,d new terms in a run, %,d leader changes in all, and %,d writes",
+                CASES,
+                NEW_TERMS,
+                CHANGES,
+                WRITES);
+    }
+}

@@ -1,0 +1,120 @@
+package io.jangada.simtools.nemesis;
+
+import static io.jangada.simtools.nemesis.FaultScenarioRun.ELECTION_TIMEOUT;
+import static io.jangada.simtools.nemesis.FaultScenarioRun.MS;
+import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
+import static io.jangada.simtools.nemesis.FaultScenarioRun.SETTLED;
+
+import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.world.Setup;
+import io.jangada.sim.world.Trouble;
+import io.jangada.simtools.storage.RowTally;
+import io.jangada.simtools.storage.SeededRow;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Scoreboard row 11: the disk of one member is 100 times slower, or stuck, for 30 seconds. */
+public final class SlowDiskRow extends SeededRow {
+    private static final long FAULT_NANOS = 30 * SECOND;
+    private static final long BASELINE_NANOS = 10 * SECOND;
+    private static final int SLOWER = 100;
+    private static final double STUCK = 1e12;
+
+    /** An fsync takes 2 to 20 ms. */
+    private static final Setup.Pace PACE =
+            new Setup.Pace(1_000, 40_000, 2 * MS, 20 * MS, MS / 10, MS, true);
+
+    private static final String LEADERS = "under the leader";
+    private static final String FOLLOWERS = "under a follower";
+    private static final String MOVED = "leadership moved within 3 election time-outs";
+    private static final String HANDOVER_MILLIS = "milliseconds until it moved, at most";
+    private static final String HALF = "half the throughput stayed";
+    private static final String THROUGHPUT_LOST = "percent of the throughput lost, at most";
+    private static final String BACK = "the lead came back meanwhile";
+
+    /** Creates the row with {@code seeds} runs of each of its four scenarios. */
+    public SlowDiskRow(int seeds) {
+        super(
+                11,
+                "the disk of a leader or follower is 100 times slower or stuck",
+                seeds,
+                scenarios());
+    }
+
+    private static List<SeededPart> scenarios() {
+        List<SeededPart> scenarios = new ArrayList<>();
+        for (double times : new double[] {SLOWER, STUCK}) {
+            scenarios.add((seed, tally) -> run(seed, 0, times, tally));
+            scenarios.add((seed, tally) -> run(seed, 1 + (int) (seed % 3), times, tally));
+        }
+        return scenarios;
+    }
+
+    /** Member 0 stands for the current leader. */
+    private static void run(long seed, int member, double times, RowTally tally) {
+        String name = times == SLOWER ? "slow disk" : "stuck disk";
+        KeyedRandom choice = KeyedRandom.of(seed, name, member);
+        int members = choice.happens(0.5) ? 3 : 5;
+        long at = SETTLED + BASELINE_NANOS + choice.between(0, SECOND);
+        long end = at + FAULT_NANOS;
+        List<Trouble> faults = List.of(new Trouble.SlowDisk(at, FAULT_NANOS, member, times));
+        Setup setup = FaultScenarioRun.setup(members, FaultScenarioRun.CORE, PACE, end);
+        FaultScenarioRun result = FaultScenarioRun.of(seed, setup, faults);
+        LeaderTimeline.Tenure old = result.requireLeaderAt(at, tally, name);
+        if (!result.checkSafety(tally, name) || old == null) {
+            return;
+        }
+        if (member == 0 || old.leader().value() == member) {
+            tally.count(LEADERS);
+            recordHandover(result, old, at, end, tally);
+        } else {
+            tally.count(FOLLOWERS);
+        }
+        double before = (double) result.writes(at - BASELINE_NANOS, at) / BASELINE_NANOS;
+        double since = (double) result.writes(at, end) / FAULT_NANOS;
+        tally.recordMax(THROUGHPUT_LOST, Math.max(0, Math.round(100 - 100 * since / before)));
+        if (since >= before / 2) {
+            tally.count(HALF);
+        }
+    }
+
+    private static void recordHandover(
+            FaultScenarioRun result, LeaderTimeline.Tenure old, long at, long end, RowTally tally) {
+        LeaderTimeline.Tenure next = result.leaders().after(old, at);
+        if (next == null) {
+            return;
+        }
+        tally.recordMax(HANDOVER_MILLIS, (next.from() - at) / MS);
+        if (next.from() - at <= 3 * ELECTION_TIMEOUT && !next.leader().equals(old.leader())) {
+            tally.count(MOVED);
+        }
+        tally.count(
+                BACK,
+                result.leaders().all().stream()
+                        .filter(tenure -> tenure.from() > at && tenure.from() < end)
+                        .filter(tenure -> tenure.leader().equals(old.leader()))
+                        .count());
+    }
+
+    @Override
+    protected boolean meetsCriterion(RowTally tally) {
+        return tally.of(MOVED) == tally.of(LEADERS)
+                && tally.of(HALF) == tally.of(LEADERS) + tally.of(FOLLOWERS);
+    }
+
+    @Override
+    public String summary(Map<String, Long> counts) {
+        long leaders = counts.getOrDefault(LEADERS, 0L);
+        long followers = counts.getOrDefault(FOLLOWERS, 0L);
+        return "%,d leaders and %,d followers, half of them with a stuck disk; %,d leaders handed over within 3 election timeouts (3 s), the slowest after %,d ms; at least half the throughput remained in %,d of %,d runs"
+                .formatted(
+                        leaders,
+                        followers,
+                        counts.getOrDefault(MOVED, 0L),
+                        counts.getOrDefault(HANDOVER_MILLIS, 0L),
+                        counts.getOrDefault(HALF, 0L),
+                        leaders + followers);
+    }
+}

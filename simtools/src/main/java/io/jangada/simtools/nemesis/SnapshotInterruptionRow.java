@@ -1,0 +1,155 @@
+package io.jangada.simtools.nemesis;
+
+import static io.jangada.simtools.nemesis.FaultScenarioRun.SECOND;
+
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.storage.Limits;
+import io.jangada.sim.load.KeyValueLoad;
+import io.jangada.sim.world.Coverage;
+import io.jangada.sim.world.Features;
+import io.jangada.sim.world.Setup;
+import io.jangada.sim.world.Setups;
+import io.jangada.sim.world.Trouble;
+import io.jangada.sim.world.Trouble.Interrupt;
+import io.jangada.simtools.storage.RowTally;
+import io.jangada.simtools.storage.ScoreboardRow;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Scoreboard row 25: a follower is down until the others have compacted the entries that it lacks.
+ * Its snapshot transfer is then interrupted after each chunk, in each of six ways.
+ */
+public final class SnapshotInterruptionRow extends ScoreboardRow {
+    private static final String CHUNK_COUNT = "chunks of a snapshot, at most";
+
+    /** More chunks than any snapshot of this row has. */
+    private static final int CHUNKS_MAX = 40;
+
+    private static final int CHUNKS_MIN = 24;
+
+    /** Chunks of 1 KiB. */
+    private static final Limits LIMITS =
+            new Limits(256 << 10, 16 << 10, 16 << 10, 1 << 20, 64 << 10, 16 << 10, 64, 1 << 10);
+
+    private static final SnapshotPolicy SNAPSHOTS =
+            new SnapshotPolicy(64 << 20, 400, 600 * SECOND, 0, 0, 64 << 20, SECOND / 5);
+
+    private static final KeyValueLoad.Size LOAD =
+            new KeyValueLoad.Size(8, 48, SECOND / 20, 4 << 10);
+
+    private final long seed;
+    private final int step;
+
+    /**
+     * Creates the row.
+     *
+     * @param seed determines the size of the snapshot and the concurrent activity
+     * @param step 1 to interrupt after every chunk, 2 after every second chunk, and so on
+     */
+    public SnapshotInterruptionRow(long seed, int step) {
+        super(25, "a lagging follower's snapshot transfer is interrupted after every chunk");
+        this.seed = seed;
+        this.step = step;
+    }
+
+    @Override
+    public List<Part> parts() {
+        List<Part> parts = new ArrayList<>();
+        for (Trouble.How how : Trouble.How.values()) {
+            for (int chunks = 1; chunks <= CHUNKS_MAX; chunks += step) {
+                int number = chunks;
+                parts.add(tally -> run(seed, how, number, tally));
+            }
+        }
+        return parts;
+    }
+
+    private static void run(long seed, Trouble.How how, int chunks, RowTally tally) {
+        Trouble interrupt = new Interrupt(SECOND, 3, chunks, how);
+        Setup base = FaultScenarioRun.setup(3, 10 * SECOND);
+        Setup setup = Setups.withStorage(base, LIMITS, SNAPSHOTS);
+        // The row compares the snapshot files of both members, and an engine's leader has none.
+        FaultScenarioRun result =
+                FaultScenarioRun.of(
+                        seed,
+                        setup,
+                        List.of(interrupt),
+                        new KeyValueLoad(LOAD),
+                        Features::keepOnHeap);
+        String name = label(how) + " after " + chunks + " chunks";
+        if (!result.checkSafety(tally, name)) {
+            return;
+        }
+        Coverage coverage = result.run().coverage();
+        tally.count("installations");
+        long all = coverage.of(Interrupt.CHUNKS);
+        if (all == 0 || all > CHUNKS_MAX || all < CHUNKS_MIN) {
+            tally.recordViolation(
+                    "%s, seed %d: the snapshot has %d chunks, outside the expected range"
+                            .formatted(name, seed, all));
+            return;
+        }
+        tally.recordMax(CHUNK_COUNT, all);
+        if (chunks > all) {
+            tally.count("with fewer chunks than that");
+            return;
+        }
+        tally.count(label(how));
+        tally.count(Interrupt.AGAIN, coverage.of(Interrupt.AGAIN));
+        tally.count(Interrupt.ALIKE, coverage.of(Interrupt.ALIKE));
+        if (coverage.of(Interrupt.DISTURBED) != 1) {
+            tally.recordViolation(
+                    "%s, seed %d: the transfer was not interrupted exactly once"
+                            .formatted(name, seed));
+        }
+        if (coverage.of(Interrupt.UNEXPLAINED) > 0 || coverage.of(Interrupt.UNNOTICED) > 0) {
+            tally.recordViolation(
+                    "%s of %d, seed %d: %d chunks were resent needlessly, %d corruptions went undetected"
+                            .formatted(
+                                    name,
+                                    all,
+                                    seed,
+                                    coverage.of(Interrupt.UNEXPLAINED),
+                                    coverage.of(Interrupt.UNNOTICED)));
+        }
+        if (coverage.of(Interrupt.UNLIKE) > 0 || coverage.of(Interrupt.ALIKE) == 0) {
+            tally.recordViolation(
+                    "%s, seed %d: the received snapshot differs from the one sent"
+                            .formatted(name, seed));
+        }
+    }
+
+    private static String label(Trouble.How how) {
+        return "interrupted by " + how.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+
+    @Override
+    protected boolean meetsCriterion(RowTally tally) {
+        long chunks = tally.of(CHUNK_COUNT);
+        return chunks > 0
+                && Stream.of(Trouble.How.values()).allMatch(how -> tally.of(label(how)) >= chunks);
+    }
+
+    @Override
+    public String summary(Map<String, Long> counts) {
+        return format(
+                counts,
+                "snapshots of up to %,d chunks, interrupted after each chunk: %,d times by a lost"
+                    + " connection, %,d by a follower crash, %,d by a follower power cut, %,d by a"
+                    + " leader crash, %,d by corruption in transit, %,d by corruption on disk; %,d"
+                    + " chunks resent, 0 needlessly; all snapshots identical byte for byte",
+                CHUNK_COUNT,
+                label(Trouble.How.CONNECTION),
+                label(Trouble.How.PROCESS),
+                label(Trouble.How.POWER),
+                label(Trouble.How.LEADER),
+                label(Trouble.How.DAMAGE_ON_THE_WAY),
+                label(Trouble.How.DAMAGE_AT_REST),
+                Interrupt.AGAIN);
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * The command line of the simulator, the model checker and the scoreboard, started by {@link Main}.
+ * The subpackages and the module {@code sim} do the work.
+ */
+@NullMarked
+package io.jangada.simtools;
+
+import org.jspecify.annotations.NullMarked;

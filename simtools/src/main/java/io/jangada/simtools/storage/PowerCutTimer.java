@@ -1,0 +1,38 @@
+package io.jangada.simtools.storage;
+
+import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.disk.SimDisk.Kind;
+
+/** Counts the changes to a disk, and cuts the power before a given one. */
+final class PowerCutTimer implements SimDisk.Faults {
+    private final SimDisk.Faults otherFaults;
+    private int cutBefore = -1;
+    int changes;
+
+    /** Thrown out of the disk operation before which the power fails. */
+    static final class PowerCut extends Error {
+        private static final long serialVersionUID = 1;
+
+        PowerCut() {
+            super("simulated power cut", null, false, false);
+        }
+    }
+
+    PowerCutTimer(SimDisk.Faults otherFaults) {
+        this.otherFaults = otherFaults;
+    }
+
+    /** Cuts the power once, after this many more changes; -1 for never. */
+    void cutAfter(int more) {
+        cutBefore = changes + more;
+    }
+
+    @Override
+    public SimDisk.Fault next(Kind kind, String file) {
+        boolean changing = kind != Kind.READ && kind != Kind.LIST && kind != Kind.SIZE;
+        if (changing && changes++ == cutBefore) {
+            throw new PowerCut();
+        }
+        return otherFaults.next(kind, file);
+    }
+}

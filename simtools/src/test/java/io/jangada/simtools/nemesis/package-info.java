@@ -1,0 +1,4 @@
+@NullMarked
+package io.jangada.simtools.nemesis;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,92 @@
+package io.jangada.simtools.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.raft.HardState;
+import io.jangada.sim.wal.WalModel;
+import io.jangada.simtools.storage.FileCorruptionRow.StoredDirectory;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+@Tag("long")
+final class FileCorruptionRowTest {
+    private static RowTally some(FileCorruptionRow row, int step) {
+        RowTally tally = new RowTally();
+        List<ScoreboardRow.Part> parts = row.parts();
+        for (int i = 0; i < parts.size(); i += step) {
+            tally.runPart(parts.get(i));
+        }
+        return tally;
+    }
+
+    @Test
+    void sampledCorruptionIsNeverServedOrMissed() {
+        RowTally tally = some(new FileCorruptionRow(), 61);
+        assertThat(tally.violations()).isEmpty();
+        assertThat(tally.of("cases")).isGreaterThan(10_000);
+    }
+
+    @Test
+    @Tag("slow")
+    void noCorruptionIsServedOrMissed() {
+        FileCorruptionRow row =
+                new FileCorruptionRow(
+                        List.of(
+                                FileCorruptionRow.afterAmbiguousCrash(true),
+                                FileCorruptionRow.afterAmbiguousCrash(false)));
+        RowTally tally = row.run();
+        assertThat(tally.violations()).isEmpty();
+        assertThat(row.passed(tally)).isTrue();
+        long bytes = 0;
+        for (StoredDirectory directory :
+                List.of(
+                        FileCorruptionRow.afterAmbiguousCrash(true),
+                        FileCorruptionRow.afterAmbiguousCrash(false))) {
+            for (String file : directory.disk().files()) {
+                bytes += directory.disk().contents(file).length;
+            }
+        }
+        assertThat(tally.of("cases")).as("each byte, each length").isEqualTo(2 * bytes);
+    }
+
+    @Test
+    void fixtureContainsEveryKindOfFile() {
+        StoredDirectory directory = FileCorruptionRow.afterAmbiguousCrash(true);
+        TreeSet<String> kinds = new TreeSet<>();
+        for (String file : directory.disk().files()) {
+            kinds.add(directory.kind(file));
+            assertThat(directory.disk().contents(file)).as(file).isNotEmpty();
+        }
+        assertThat(kinds)
+                .containsExactly(
+                        "aside", "identity", "lock", "segment", "spare", "spare.tmp", "vote");
+    }
+
+    @Test
+    void detectsWrongEntryOrHardState() {
+        StoredDirectory directory = FileCorruptionRow.afterCleanShutdown(true);
+        List<WalModel.ModelEntry> other = new ArrayList<>(directory.log());
+        other.set(0, new WalModel.ModelEntry(1, "another"));
+        assertThat(wrong(directory, other, directory.hardState())).isPositive();
+        assertThat(wrong(directory, directory.log(), HardState.INITIAL)).isPositive();
+        assertThat(wrong(directory, directory.log(), directory.hardState())).isZero();
+    }
+
+    private static long wrong(
+            StoredDirectory directory, List<WalModel.ModelEntry> log, HardState hardState) {
+        StoredDirectory wanted =
+                new StoredDirectory(
+                        "wanted",
+                        directory.disk(),
+                        directory.singleMember(),
+                        log,
+                        hardState,
+                        directory.warningCount());
+        return some(new FileCorruptionRow(List.of(wanted)), 67).of("wrong data, or silence");
+    }
+}

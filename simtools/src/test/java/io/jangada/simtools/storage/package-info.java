@@ -1,0 +1,4 @@
+@NullMarked
+package io.jangada.simtools.storage;
+
+import org.jspecify.annotations.NullMarked;
