@@ -79,6 +79,8 @@ public final class Main {
         ARENAS.forEach(name -> System.getProperties().putIfAbsent(name, Long.toString(arenas)));
         // Renegotiation would let a client trigger expensive handshakes at little cost to itself.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+        // As on BoringSSL, only the size of a handshake message limits a bundle of certificates.
+        System.getProperties().putIfAbsent("jdk.tls.maxCertificateChainLength", "1000");
         // The pooled allocator has less code to compile than the adaptive one, and obeys the above.
         System.getProperties().putIfAbsent("io.netty.allocator.type", "pooled");
         // Netty's own flight recorder events would load much of the flight recorder at each start.

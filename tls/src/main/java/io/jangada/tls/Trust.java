@@ -151,7 +151,8 @@ public final class Trust extends X509ExtendedTrustManager {
     public void checkClientTrusted(
             X509Certificate[] chain, String algorithm, @Nullable SSLEngine engine)
             throws CertificateException {
-        delegate.get().checkClientTrusted(WithoutKeyUsage.forLeafOf(chain), algorithm, engine);
+        SSLEngine view = WithoutSignatureList.ifNeeded(chain, engine);
+        delegate.get().checkClientTrusted(WithoutKeyUsage.forLeafOf(chain), algorithm, view);
         checkAdditionalRules(chain);
     }
 
@@ -159,11 +160,12 @@ public final class Trust extends X509ExtendedTrustManager {
     public void checkServerTrusted(
             X509Certificate[] chain, String algorithm, @Nullable SSLEngine engine)
             throws CertificateException {
+        SSLEngine view = WithoutSignatureList.ifNeeded(chain, engine);
         HostNameCheck.Validation validation =
                 () ->
                         delegate.get()
                                 .checkServerTrusted(
-                                        WithoutKeyUsage.forLeafOf(chain), algorithm, engine);
+                                        WithoutKeyUsage.forLeafOf(chain), algorithm, view);
         if (engine != null) {
             HostNameCheck.validate(
                     chain,

@@ -114,8 +114,6 @@ enum HostileTraffic {
     };
 
     private static final byte[] HELLO = clientHello();
-
-    /** With mutual TLS, only this one reaches BoringSSL. */
     private static final byte[] GRPC_HELLO = clientHello("h2");
 
     private static final int OPEN_MAX = 50;

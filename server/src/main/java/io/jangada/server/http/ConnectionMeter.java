@@ -69,7 +69,7 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     private long fixedBytes;
     private long bufferBytes;
     private long undecodedBytes;
-    private long handshakeBytes;
+    private long receivedBytes;
     private long unsentBytes;
     private boolean decoding;
     private boolean awaitsSocket;
@@ -118,8 +118,7 @@ final class ConnectionMeter extends ChannelDuplexHandler {
         decoding = true;
         context.fireChannelRead(data);
         decoding = false;
-        SslHandler tls = connection.tls;
-        handshakeBytes = tls == null || tls.handshakeFuture().isDone() ? 0 : handshakeBytes + bytes;
+        receivedBytes += bytes;
     }
 
     @Override
@@ -203,6 +202,8 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     }
 
     private void charge() {
+        SslHandler tls = connection.tls;
+        long handshakeBytes = tls == null || tls.handshakeFuture().isDone() ? 0 : receivedBytes;
         long bytes =
                 undecodedBytes
                         + protocol.partialBytes()

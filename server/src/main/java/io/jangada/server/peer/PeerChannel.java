@@ -182,7 +182,7 @@ final class PeerChannel extends ManagedChannel {
                         });
     }
 
-    /** If BoringSSL refuses a valid certificate at either end, the next handshake uses the JDK. */
+    /** A peer of 0.6.0 accepts some valid certificates only in the second handshake of a host. */
     private void planRetry(SocketAddress reached) {
         if (tls != null && retried.add(reached)) {
             untried.addFirst(reached);

@@ -108,7 +108,7 @@ final class PeerServer extends Server {
         connection.config().setRecvByteBufAllocator(PeerHttp2Handler.newReadBuffers());
         Runnable onVerified = unverified.track(connection);
         if (tls != null) {
-            connection.pipeline().addLast(tls.newHandler(connection));
+            connection.pipeline().addLast(tls.newAcceptor());
         }
         connection
                 .pipeline()

@@ -14,6 +14,8 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.netty.internal.tcnative.SSL;
 
+import org.jspecify.annotations.Nullable;
+
 import java.lang.ref.Cleaner;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
@@ -31,9 +33,6 @@ import javax.net.ssl.SSLException;
 final class BoringSsl implements AutoCloseable {
     private static final Cleaner CLEANER = Cleaner.create();
     private static final int DIGITAL_SIGNATURE = 0;
-
-    /** The JDK has the same limit. */
-    private static final int HANDSHAKE_MESSAGE_BYTES_MAX = 32 << 10;
 
     /** BoringSSL always enables these, and Netty logs a list that lacks one. */
     private static final List<String> TLS_1_3_SUITES =
@@ -73,10 +72,10 @@ final class BoringSsl implements AutoCloseable {
                                 new OpenSslCachingX509KeyManagerFactory(
                                         new KeyManagerFactoryWrapper(tls.identity())))
                         .sslProvider(SslProvider.OPENSSL_REFCNT)
-                        .trustManager(new VerdictTrustManager(tls))
+                        .trustManager(new AlertingTrustManager(tls))
                         .option(
                                 OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES,
-                                HANDSHAKE_MESSAGE_BYTES_MAX)
+                                ClientHello.MESSAGE_BYTES_MAX)
                         // A handshake is charged by the bytes received, so none may be compressed.
                         .option(
                                 OpenSslContextOption.CERTIFICATE_COMPRESSION_ALGORITHMS,
@@ -105,7 +104,7 @@ final class BoringSsl implements AutoCloseable {
     }
 
     /** Throws if BoringSSL would refuse these certificates, a leaf and CAs, from the other side. */
-    static void checkCertificates(List<X509Certificate> certificates) throws SSLException {
+    private static void checkCertificates(List<X509Certificate> certificates) throws SSLException {
         boolean[] usage = certificates.getFirst().getKeyUsage();
         if (usage != null && !usage[DIGITAL_SIGNATURE]) {
             throw new SSLException(
@@ -124,7 +123,7 @@ final class BoringSsl implements AutoCloseable {
     }
 
     /** BoringSSL verifies other signatures only on request, for which Netty has no option. */
-    static boolean hasSupportedKey(X509Certificate certificate) {
+    private static boolean hasSupportedKey(X509Certificate certificate) {
         if (certificate.getPublicKey() instanceof ECPublicKey key) {
             int bits = key.getParams().getCurve().getField().getFieldSize();
             return bits == 256 || bits == 384;
@@ -137,7 +136,7 @@ final class BoringSsl implements AutoCloseable {
      * newHandler}, a partial record would wait in native memory, where it is neither charged nor
      * timed.
      */
-    SSLEngine newEngine(ByteBufAllocator allocator, String host, int port) {
+    SSLEngine newEngine(ByteBufAllocator allocator, @Nullable String host, int port) {
         var engine = (ReferenceCountedOpenSslEngine) context.newEngine(allocator, host, port);
 
         // A resumed session skips validation, and Netty cannot shorten a TLS 1.3 ticket's two days.

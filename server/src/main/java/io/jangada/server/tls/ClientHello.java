@@ -1,80 +1,70 @@
 package io.jangada.server.tls;
 
-import static io.netty.handler.ssl.ApplicationProtocolNames.HTTP_1_1;
-import static io.netty.handler.ssl.ApplicationProtocolNames.HTTP_2;
-
 import io.netty.buffer.ByteBuf;
 
-import java.nio.charset.StandardCharsets;
-
 /**
- * Looks at a connection's first TLS record (RFC 8446, 4.1.2) without consuming it. The TLS engine
- * validates it afterwards.
+ * Finds the end of a connection's first handshake message, which may span several TLS records (RFC
+ * 8446, 5.1). The TLS engine validates it afterwards.
  */
 final class ClientHello {
-    private static final int HANDSHAKE_RECORD = 22;
+    /** More input is needed. */
+    static final int INCOMPLETE = -1;
+
+    /** The input is no handshake message, or one beyond the limits. */
+    static final int INVALID = 0;
+
+    static final int HANDSHAKE_RECORD = 22;
+    static final int RECORDS_MAX = 128;
+
+    /** The JDK's limit for a handshake message. */
+    static final int MESSAGE_BYTES_MAX = 32 << 10;
+
     private static final int LENGTH_OFFSET = 3;
-    private static final int HEADER_BYTES = 5;
+    private static final int RECORD_HEADER_BYTES = 5;
     private static final int RECORD_BYTES_MAX = 16 << 10;
 
-    /** The message's type and length, the version and the random. */
-    private static final int FIXED_BYTES = 1 + 3 + 2 + 32;
-
-    private static final int ALPN_EXTENSION = 16;
+    /** One byte for the type, and three for the length. */
+    private static final int MESSAGE_HEADER_BYTES = 4;
 
     private ClientHello() {}
 
-    /** Whether the input, which is not empty, ends inside a handshake record of a valid length. */
-    static boolean isIncomplete(ByteBuf input) {
-        if (input.getByte(input.readerIndex()) != HANDSHAKE_RECORD) {
-            return false;
-        }
-        if (input.readableBytes() < HEADER_BYTES) {
-            return true;
-        }
-        int length = input.getUnsignedShort(input.readerIndex() + LENGTH_OFFSET);
-        return length <= RECORD_BYTES_MAX && input.readableBytes() < HEADER_BYTES + length;
-    }
-
     /**
-     * Whether the client offers HTTP/2 without HTTP/1.1, as gRPC does. It is false for a hello that
-     * is cut short or continues in another record.
+     * Returns the length of the records that hold the hello, {@link #INCOMPLETE} or {@link
+     * #INVALID}. It does not consume the input.
      */
-    static boolean isFromGrpc(ByteBuf input) {
-        try {
-            ByteBuf hello =
-                    readVector(input.slice().skipBytes(LENGTH_OFFSET)).skipBytes(FIXED_BYTES);
-            hello.skipBytes(hello.readUnsignedByte()); // session id
-            hello.skipBytes(hello.readUnsignedShort()); // cipher suites
-            hello.skipBytes(hello.readUnsignedByte()); // compression methods
-            ByteBuf extensions = readVector(hello);
-            while (extensions.isReadable()) {
-                int type = extensions.readUnsignedShort();
-                ByteBuf content = readVector(extensions);
-                if (type == ALPN_EXTENSION) {
-                    return hasHttp2WithoutHttp1(readVector(content));
+    static int length(ByteBuf input) {
+        ByteBuf rest = input.slice();
+        int received = 0;
+        int header = 0;
+        for (int records = 0; records < RECORDS_MAX; records++) {
+            if (rest.isReadable() && rest.getByte(rest.readerIndex()) != HANDSHAKE_RECORD) {
+                return INVALID;
+            }
+            if (!rest.isReadable(RECORD_HEADER_BYTES)) {
+                return INCOMPLETE;
+            }
+            int recordBytes = rest.skipBytes(LENGTH_OFFSET).readUnsignedShort();
+            if (recordBytes == 0 || recordBytes > RECORD_BYTES_MAX) {
+                return INVALID;
+            }
+            if (!rest.isReadable(recordBytes)) {
+                return INCOMPLETE;
+            }
+            for (int i = 0; i < recordBytes && received + i < MESSAGE_HEADER_BYTES; i++) {
+                header = header << Byte.SIZE | rest.getUnsignedByte(rest.readerIndex() + i);
+            }
+            rest.skipBytes(recordBytes);
+            received += recordBytes;
+            if (received >= MESSAGE_HEADER_BYTES) {
+                int messageBytes = header & 0xff_ffff;
+                if (messageBytes > MESSAGE_BYTES_MAX) {
+                    return INVALID;
+                }
+                if (received >= MESSAGE_HEADER_BYTES + messageBytes) {
+                    return rest.readerIndex();
                 }
             }
-            return false;
-        } catch (IndexOutOfBoundsException cutShort) {
-            return false;
         }
-    }
-
-    private static boolean hasHttp2WithoutHttp1(ByteBuf names) {
-        boolean http2 = false;
-        while (names.isReadable()) {
-            String name =
-                    names.readSlice(names.readUnsignedByte()).toString(StandardCharsets.US_ASCII);
-            if (name.equals(HTTP_1_1)) {
-                return false;
-            }
-            http2 |= name.equals(HTTP_2);
-        }
-        return http2;
-    }
-
-    private static ByteBuf readVector(ByteBuf input) {
-        return input.readSlice(input.readUnsignedShort());
+        return INVALID;
     }
 }

@@ -6,19 +6,21 @@ import io.jangada.transport.PeerTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.ReferenceCounted;
-import io.netty.util.concurrent.ImmediateExecutor;
 
 import org.jspecify.annotations.Nullable;
 
-import java.net.InetSocketAddress;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
 
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLEngine;
 
 /**
  * Creates the TLS handlers of one port, or of the connections to peers. The caller must add each
@@ -30,11 +32,9 @@ public final class SslHandlerFactory {
             Collections.synchronizedMap(new WeakHashMap<>());
 
     private final TlsProviderSelector selector;
-    private final boolean mutual;
 
     private SslHandlerFactory(TlsRole role, Tls tls) {
         this.selector = new TlsProviderSelector(role, tls);
-        this.mutual = tls.mutual();
     }
 
     public static SslHandlerFactory forClientPort(Tls tls) {
@@ -56,42 +56,42 @@ public final class SslHandlerFactory {
     }
 
     /**
-     * Returns the handler for a client's connection, or null until more input has arrived.
-     * BoringSSL may refuse a client's valid certificate, so it asks only gRPC clients for one: they
-     * connect again by themselves.
+     * Returns the handler for an accepted connection, or null until the client's hello is whole.
+     * The first provider that accepts the hello serves the connection.
      *
-     * @param input all that the client has sent, at least one byte; it is not consumed
+     * @param input all that the client has sent; the handler must get what this call leaves of it
      */
     public @Nullable SslHandler newHandler(Channel accepted, ByteBuf input) {
-        if (!mutual) {
-            return newHandler(accepted);
-        }
-        if (ClientHello.isIncomplete(input)) {
+        int helloBytes = ClientHello.length(input);
+        if (helloBytes == ClientHello.INCOMPLETE) {
             return null;
         }
-        if (!ClientHello.isFromGrpc(input)) {
-            return new SslHandler(selector.newJdkEngine(accepted.alloc()));
+        ByteBufAllocator allocator = accepted.alloc();
+        SSLEngine first = selector.newEngine(allocator, null, -1);
+        if (helloBytes == ClientHello.INVALID) {
+            return new SslHandler(first);
         }
-        SslHandler handler = newHandler(accepted);
-        if (!(handler.engine() instanceof ReferenceCounted)) {
-            var _ =
-                    handler.handshakeFuture()
-                            .addListener(result -> {
-                                if (result.isSuccess()) {
-                                    selector.onGrpcClientServedByJdk(handler.engine().getSession());
-                                }
-                            });
+        SslHandler started =
+                StartedSslHandler.tryStart(
+                        first, input.nioBuffer(input.readerIndex(), helloBytes), allocator);
+        if (started == null) {
+            return new SslHandler(selector.newSecondEngine(allocator));
         }
-        return handler;
+        input.skipBytes(helloBytes);
+        return started;
     }
 
-    /** Returns the handler for an accepted connection, whatever its hello will say. */
-    public SslHandler newHandler(Channel accepted) {
-        String host =
-                accepted.remoteAddress() instanceof InetSocketAddress remote
-                        ? remote.getAddress().getHostAddress()
-                        : "localhost";
-        return newHandler(accepted.alloc(), host, -1, ImmediateExecutor.INSTANCE);
+    /** Returns a handler that waits for the client's hello, and is then replaced by TLS. */
+    public ChannelHandler newAcceptor() {
+        return new ByteToMessageDecoder() {
+            @Override
+            protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+                SslHandler handler = newHandler(context.channel(), in);
+                if (handler != null) {
+                    context.pipeline().replace(this, null, handler);
+                }
+            }
+        };
     }
 
     /**
@@ -101,16 +101,6 @@ public final class SslHandlerFactory {
      */
     public SslHandler newHandler(
             ByteBufAllocator allocator, String host, int port, Executor tasks) {
-        SslHandler handler = new SslHandler(selector.newEngine(allocator, host, port), tasks);
-        if (handler.engine() instanceof ReferenceCounted) {
-            var _ =
-                    handler.handshakeFuture()
-                            .addListener(result -> {
-                                if (!result.isSuccess()) {
-                                    selector.onNativeHandshakeFailed(host, result.cause());
-                                }
-                            });
-        }
-        return handler;
+        return new SslHandler(selector.newEngine(allocator, host, port), tasks);
     }
 }

@@ -33,12 +33,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 
 /** Connections whose bytes and clock the test drives. */
 final class HttpServerTest {
@@ -158,23 +162,26 @@ final class HttpServerTest {
                 .isEqualTo(ConnectionMeter.SOCKET_BYTES + (long) TLS_RECORD.length());
     }
 
-    /** The second round shows that an abandoned handshake does not move its host to the JDK. */
-    @Test
-    void chargesANativeEngineAndItsPartialRecord(@TempDir Path folder) throws Exception {
-        SslHandlerFactory tls = tls(folder, false);
-        for (int round = 0; round < 2; round++) {
-            EmbeddedChannel client = connect(tls);
-            send(client, TLS_RECORD);
-            SslHandler handler = client.pipeline().get(SslHandler.class);
-            // The record counts once as undecoded input, and three times as a part of the
-            // handshake.
-            assertThat(account.usedBytes(MemoryKind.CONNECTIONS))
-                    .isEqualTo(
-                            ConnectionMeter.SOCKET_BYTES + (18 << 10) + 4L * TLS_RECORD.length());
-            ClientConnection.closeSocket(client);
-            client.runPendingTasks();
-            assertThat(ReferenceCountUtil.refCnt(handler.engine())).isZero();
-        }
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void chargesTheEngineAndAllPiecesOfTheHello(boolean mutual, @TempDir Path folder)
+            throws Exception {
+        SSLEngine caller = SSLContext.getDefault().createSSLEngine();
+        caller.setUseClientMode(true);
+        ByteBuffer hello = ByteBuffer.allocate(caller.getSession().getPacketBufferSize());
+        int helloBytes = caller.wrap(ByteBuffer.allocate(0), hello).bytesProduced();
+        EmbeddedChannel client = connect(tls(folder, mutual));
+
+        client.writeInbound(Unpooled.copiedBuffer(hello.array(), 0, helloBytes - 1));
+        client.writeInbound(Unpooled.copiedBuffer(hello.array(), helloBytes - 1, 1));
+
+        long engineBytes = mutual ? ConnectionMeter.TLS_BYTES : ConnectionMeter.NATIVE_TLS_BYTES;
+        assertThat(account.usedBytes(MemoryKind.CONNECTIONS))
+                .isEqualTo(ConnectionMeter.SOCKET_BYTES + engineBytes + 3L * helloBytes);
+        SslHandler handler = client.pipeline().get(SslHandler.class);
+        ClientConnection.closeSocket(client);
+        client.runPendingTasks();
+        assertThat(ReferenceCountUtil.refCnt(handler.engine())).isNotPositive();
     }
 
     @Test

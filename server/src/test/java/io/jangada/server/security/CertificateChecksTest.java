@@ -61,10 +61,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Key usage and host-name syntax are relaxed, and no other check is. The tests run on BoringSSL,
- * and again with the key usage of Kubernetes' openssl recipe, which selects the JDK. Every
- * connection goes to the host {@code etcd_1}: a Unix domain socket of that name, which needs no
- * DNS.
+ * Key usage and host-name syntax are relaxed, and no other check is. The tests run with the usual
+ * key usage, and again with that of Kubernetes' openssl recipe. Every connection goes to the host
+ * {@code etcd_1}: a Unix domain socket of that name, which needs no DNS.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ParameterizedClass(name = "key usage: {0}")

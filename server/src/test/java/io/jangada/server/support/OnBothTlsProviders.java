@@ -16,7 +16,7 @@ public abstract class OnBothTlsProviders {
 
     @BeforeEach
     final void selectProvider() {
-        System.setProperty(PROVIDER_PROPERTY, nativeTls ? "auto" : "jdk");
+        System.setProperty(PROVIDER_PROPERTY, nativeTls ? "boringssl" : "jdk");
     }
 
     @AfterEach

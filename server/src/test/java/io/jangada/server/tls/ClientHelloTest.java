@@ -7,59 +7,44 @@ import io.netty.buffer.Unpooled;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
-
 final class ClientHelloTest {
-    private static ByteBuf hello(String... protocols) throws Exception {
-        SSLEngine client = SSLContext.getDefault().createSSLEngine();
-        client.setUseClientMode(true);
-        SSLParameters parameters = client.getSSLParameters();
-        parameters.setApplicationProtocols(protocols);
-        client.setSSLParameters(parameters);
-        ByteBuffer output = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
-        client.wrap(ByteBuffer.allocate(0), output);
-        return Unpooled.wrappedBuffer(output.flip());
+    /** Returns a handshake message, with its header of four bytes, in records of a given size. */
+    private static ByteBuf records(int messageBytes, int recordBytes) {
+        ByteBuf message = Unpooled.buffer().writeByte(1).writeMedium(messageBytes);
+        return TlsPair.toRecords(message.writeZero(messageBytes), recordBytes);
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "h2, true",
-        "grpc-exp h2, true",
-        "h2 http/1.1, false",
-        "http/1.0, false",
-        "'', false"
-    })
-    void recognizesGrpcByItsProtocols(String offered, boolean grpc) throws Exception {
-        ByteBuf hello = offered.isEmpty() ? hello() : hello(offered.split(" ", -1));
-        assertThat(ClientHello.isIncomplete(hello)).isFalse();
-        assertThat(ClientHello.isFromGrpc(hello)).isEqualTo(grpc);
-        assertThat(hello.readerIndex()).isZero();
+    @ValueSource(ints = {1, 3, 50, 1000})
+    void waitsForAllRecordsOfTheHelloAndNoOthers(int recordBytes) {
+        ByteBuf input = records(100, recordBytes);
+        int length = input.readableBytes();
+        for (int bytes = 0; bytes < length; bytes++) {
+            assertThat(ClientHello.length(input.slice(0, bytes))).isEqualTo(ClientHello.INCOMPLETE);
+        }
+        assertThat(ClientHello.length(input)).isEqualTo(length);
+        assertThat(ClientHello.length(input.writeByte(20))).isEqualTo(length);
+        assertThat(input.readerIndex()).isZero();
     }
 
     @Test
-    void waitsForTheWholeRecordAndReadsNothingBeyondIt() throws Exception {
-        ByteBuf hello = hello("h2");
-        for (int bytes = 1; bytes < hello.readableBytes(); bytes++) {
-            assertThat(ClientHello.isIncomplete(hello.slice(0, bytes))).isTrue();
-        }
-        for (int length = hello.getShort(3) - 1; length >= 0; length--) {
-            assertThat(ClientHello.isFromGrpc(hello.setShort(3, length))).isFalse();
-        }
+    void limitsTheMessageAndItsRecords() {
+        assertThat(ClientHello.length(records(ClientHello.MESSAGE_BYTES_MAX, 512))).isPositive();
+        assertThat(ClientHello.length(records(ClientHello.MESSAGE_BYTES_MAX + 1, 512)))
+                .isEqualTo(ClientHello.INVALID);
+        assertThat(ClientHello.length(records(ClientHello.RECORDS_MAX - 4, 1))).isPositive();
+        assertThat(ClientHello.length(records(ClientHello.RECORDS_MAX - 3, 1)))
+                .isEqualTo(ClientHello.INVALID);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"47", "1603014001", "1603010000"})
+    @ValueSource(strings = {"47", "1603014001", "1603010000", "16030100010115"})
     void leavesOtherInputToTheEngineAtOnce(String hex) {
         ByteBuf input = Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex));
-        assertThat(ClientHello.isIncomplete(input)).isFalse();
-        assertThat(ClientHello.isFromGrpc(input)).isFalse();
+        assertThat(ClientHello.length(input)).isEqualTo(ClientHello.INVALID);
     }
 }

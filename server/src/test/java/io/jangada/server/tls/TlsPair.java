@@ -1,23 +1,22 @@
 package io.jangada.server.tls;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCounted;
 
 import org.jspecify.annotations.Nullable;
 
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiFunction;
 
 /**
  * The two ends of a TLS connection in memory, after their handshake and one byte in each direction.
@@ -28,18 +27,30 @@ final class TlsPair implements AutoCloseable {
 
     static final class End extends ChannelInboundHandlerAdapter {
         final EmbeddedChannel channel;
-        final SslHandler tls;
         final List<Throwable> errors = new ArrayList<>();
         int receivedBytes;
+        private @Nullable SslHandler tls;
 
-        End(EmbeddedChannel channel, SslHandler tls) {
-            this.channel = channel;
-            this.tls = tls;
-            channel.pipeline().addLast(tls, this);
+        End(ChannelHandler first) {
+            channel = new EmbeddedChannel();
+            channel.freezeTime();
+            channel.pipeline().addLast(first, this);
+        }
+
+        /** Returns the handler, once its handshake has succeeded or failed. */
+        SslHandler tls() {
+            return Objects.requireNonNull(tls);
         }
 
         boolean isNative() {
-            return tls.engine() instanceof ReferenceCounted;
+            return tls().engine() instanceof ReferenceCounted;
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof SslHandshakeCompletionEvent) {
+                tls = context.pipeline().get(SslHandler.class);
+            }
         }
 
         void send(int bytes) {
@@ -70,26 +81,28 @@ final class TlsPair implements AutoCloseable {
         }
     }
 
-    TlsPair(
-            SslHandler caller,
-            String callerAddress,
-            BiFunction<Channel, ByteBuf, @Nullable SslHandler> port) {
-        EmbeddedChannel accepted =
-                new EmbeddedChannel() {
-                    @Override
-                    protected SocketAddress remoteAddress0() {
-                        return new InetSocketAddress(InetAddress.ofLiteral(callerAddress), 1);
-                    }
-                };
-        accepted.freezeTime();
-        caller.setHandshakeTimeoutMillis(0);
-        client = new End(new EmbeddedChannel(), caller);
-        ByteBuf hello = (ByteBuf) client.channel.outboundMessages().element();
-        server = new End(accepted, Objects.requireNonNull(port.apply(accepted, hello)));
+    TlsPair(SslHandler caller, SslHandlerFactory port) {
+        this(new End(caller), new End(port.newAcceptor()));
+    }
+
+    TlsPair(End client, End server) {
+        this.client = client;
+        this.server = server;
         deliver();
         client.send(1);
         server.send(1);
         deliver();
+    }
+
+    /** Splits handshake messages into records. */
+    static ByteBuf toRecords(ByteBuf messages, int recordBytes) {
+        ByteBuf records = Unpooled.buffer();
+        while (messages.isReadable()) {
+            int length = Math.min(recordBytes, messages.readableBytes());
+            records.writeByte(ClientHello.HANDSHAKE_RECORD).writeShort(0x0301).writeShort(length);
+            records.writeBytes(messages, length);
+        }
+        return records;
     }
 
     void deliver() {
@@ -101,6 +114,10 @@ final class TlsPair implements AutoCloseable {
 
     boolean isServed() {
         return client.receivedBytes > 0 && server.receivedBytes > 0;
+    }
+
+    void assertServed() {
+        assertThat(isServed()).as("served despite %s %s", client.errors, server.errors).isTrue();
     }
 
     @Override

@@ -7,31 +7,26 @@ import io.netty.internal.tcnative.CertificateVerifier;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Throws {@link OpenSslCertificateException} for a certificate that would be refused on the JDK
- * too, so that {@link TlsProviderSelector} keeps its host on BoringSSL.
+ * Makes BoringSSL refuse a certificate with an alert that says so. For any exception but {@link
+ * OpenSslCertificateException}, it reports an internal error to the other side.
  */
-final class VerdictTrustManager extends X509ExtendedTrustManager {
+final class AlertingTrustManager extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager trust;
     private final boolean mutual;
 
-    VerdictTrustManager(Tls tls) {
+    AlertingTrustManager(Tls tls) {
         this.trust = tls.trust();
         this.mutual = tls.mutual();
     }
 
-    /** Netty's session rules out some keys in a chain, so such a refusal is not a verdict. */
-    private static CertificateException asVerdict(
-            X509Certificate[] chain, CertificateException refused) {
-        return Arrays.stream(chain).allMatch(BoringSsl::hasSupportedKey)
-                ? new OpenSslCertificateException(
-                        refused.getMessage(), refused, CertificateVerifier.X509_V_ERR_CERT_REJECTED)
-                : refused;
+    private static CertificateException withAlert(CertificateException refused) {
+        return new OpenSslCertificateException(
+                refused.getMessage(), refused, CertificateVerifier.X509_V_ERR_CERT_REJECTED);
     }
 
     @Override
@@ -40,7 +35,7 @@ final class VerdictTrustManager extends X509ExtendedTrustManager {
         try {
             trust.checkClientTrusted(chain, algorithm, engine);
         } catch (CertificateException refused) {
-            throw asVerdict(chain, refused);
+            throw withAlert(refused);
         }
     }
 
@@ -62,7 +57,7 @@ final class VerdictTrustManager extends X509ExtendedTrustManager {
         try {
             trust.checkServerTrusted(chain, algorithm, engine);
         } catch (CertificateException refused) {
-            throw asVerdict(chain, refused);
+            throw withAlert(refused);
         }
     }
 
