@@ -24,7 +24,7 @@ import java.util.function.Function;
 /**
  * Runs the commands of {@code jangada raft} through the public API, each on a thread of its own.
  */
-record AdminService(RemoteAccess access, @Nullable PeerTls tls, Set<String> administrators)
+record AdminService(ServedGroups served, @Nullable PeerTls tls, Set<String> administrators)
         implements AdminCallService.Handler {
     private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
 
@@ -39,7 +39,7 @@ record AdminService(RemoteAccess access, @Nullable PeerTls tls, Set<String> admi
                     "administration needs mutual TLS, but this member asks for no certificate");
         }
         String name = Names.common(caller);
-        String own = access.groups().peerAddress();
+        String own = served.groups().peerAddress();
         if (!administrators.contains(name)
                 && (own == null
                         || !tls.proof().test(caller, PeerUrls.parse("https://" + own).host()))) {
@@ -54,7 +54,7 @@ record AdminService(RemoteAccess access, @Nullable PeerTls tls, Set<String> admi
             throws IOException, InterruptedException {
         AdminRequest request = AdminRequest.decode(bytes);
         if (!request.cluster().isEmpty()) {
-            access.requireCluster(request.cluster());
+            served.requireCluster(request.cluster());
         }
         if (!request.kind().onlyReports()) {
             LOG.log(
@@ -81,7 +81,7 @@ record AdminService(RemoteAccess access, @Nullable PeerTls tls, Set<String> admi
     private List<AdminRow> execute(AdminRequest request, AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
         return switch (request.kind()) {
-            case GROUPS -> AdminReports.groups(access.groups());
+            case GROUPS -> AdminReports.groups(served.groups());
             case STATUS -> List.of(AdminReports.status(member(request)));
             case MEMBERS ->
                     change(request, node -> CompletableFuture.completedFuture(node.membership()));
@@ -139,11 +139,11 @@ record AdminService(RemoteAccess access, @Nullable PeerTls tls, Set<String> admi
     }
 
     private RaftNode<?> member(AdminRequest request) {
-        return access.groups().member(request.group());
+        return served.groups().member(request.group());
     }
 
     private RaftHost<?> host() throws IOException {
-        RaftHost<?> host = access.groups().host();
+        RaftHost<?> host = served.groups().host();
         if (host == null) {
             throw new IOException("this command needs a RaftHost, but this is a single RaftNode");
         }
@@ -154,7 +154,7 @@ record AdminService(RemoteAccess access, @Nullable PeerTls tls, Set<String> admi
     private List<AdminRow> place(
             AdminRequest request, Function<RaftNode<?>, CompletableFuture<Membership>> change)
             throws IOException, InterruptedException, ExecutionException {
-        if (access.groups().host() != null) {
+        if (served.groups().host() != null) {
             throw new IOException(
                     "this is a RaftHost, so use \"jangada raft add-replica\" or \"jangada raft"
                             + " move\"");

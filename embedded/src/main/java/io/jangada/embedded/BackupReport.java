@@ -24,64 +24,10 @@ public final class BackupReport {
     private final @Nullable BackupInfo info;
     private final @Nullable String problem;
 
-    private BackupReport(Path file, @Nullable BackupInfo info, @Nullable String problem) {
-        this.file = file;
-        this.info = info;
-        this.problem = problem;
-    }
-
-    /** Checks all checksums of {@code file}. */
-    static BackupReport of(Path file) throws IOException {
-        if (!Files.isRegularFile(file)) {
-            throw new IOException(
-                    "backup " + file + (Files.exists(file) ? " is not a file" : " does not exist"));
-        }
-        try (var reader = BackupReader.open(file, new NodeBackupDecoder())) {
-            return new BackupReport(file, new BackupInfo(reader.finish(true)), null);
-        } catch (InvalidBackupException invalid) {
-            return new BackupReport(file, null, invalid.getMessage());
-        }
-    }
-
-    /** Loads a sound backup into {@code machine}, and returns the report that includes this. */
-    BackupReport loadInto(StateMachine<?> machine, BlockingCall call) throws IOException {
-        if (info == null || !isSound()) {
-            return this;
-        }
-        if (machine instanceof DurableStateMachine<?> durable
-                && call.callMachine("DurableStateMachine.open", durable::open).index() > 0) {
-            throw new IllegalArgumentException(
-                    "machine holds a member's data, which the backup would replace; pass one with"
-                            + " empty storage");
-        }
-        try (var reader = BackupReader.open(file, new NodeBackupDecoder())) {
-
-            Loader loader =
-                    call.restorer(() ->
-                            machine instanceof DurableStateMachine<?> durable
-                                    ? durable.restorer(info.clusterVersion())
-                                    : machine.restorer());
-            for (Bytes piece = reader.next(); piece != null; piece = reader.next()) {
-                loader.take(piece);
-            }
-            reader.finish(true);
-            loader.end();
-            return this;
-        } catch (RuntimeException thrown) {
-            call.throwIfAborted();
-            return new BackupReport(
-                    file,
-                    info,
-                    "%s cannot load the state: %s".formatted(machine.getClass().getName(), thrown));
-        }
-    }
-
-    /** Returns the backup's description, or throws what is wrong with it. */
-    BackupInfo requireSound() throws IOException {
-        if (info == null || problem != null) {
-            throw new IOException("backup " + file + " cannot be restored: " + problem);
-        }
-        return info;
+    BackupReport(BackupCheck check) {
+        this.file = check.file();
+        this.info = check.info();
+        this.problem = check.problem();
     }
 
     /** Returns whether there are no findings. */

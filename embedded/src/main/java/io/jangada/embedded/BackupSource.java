@@ -67,7 +67,7 @@ record BackupSource(Node<?> node, RequestGate gate, MemberSettings settings, lon
                             cause -> node.reportSnapshotFailure(taken.index(), cause))) {
                 // If the version rose meanwhile, it is unknown which one the state belongs to.
                 if (version == node.clusterVersion()) {
-                    return new BackupInfo(
+                    return FacadeAccess.get().newBackupInfo(
                             sink.write(header(taken.index(), version, linearizable), state));
                 }
             } catch (UncheckedIOException unreadable) {
@@ -91,7 +91,7 @@ record BackupSource(Node<?> node, RequestGate gate, MemberSettings settings, lon
             if (gate.environment().clock().now() - startNanos
                     >= settings.requestTimeout().toNanos()) {
                 throw failure(
-                        new RaftException(
+                        RaftExceptions.of(
                                 FailureReason.BEHIND,
                                 "this member is still loading its state, and has "
                                         + state.reason()),
@@ -124,7 +124,7 @@ record BackupSource(Node<?> node, RequestGate gate, MemberSettings settings, lon
 
     private ImageOutcome.Taken captureState() throws IOException {
         Function<Reason, RaftException> refusal =
-                NodeOutcomes.snapshotRefusal(node.metrics(), RaftException::of);
+                NodeOutcomes.snapshotRefusal(node.metrics(), RaftExceptions::of);
         CompletableFuture<ImageOutcome> request = node.snapshot(settings.stateMachineTimeout());
         try {
             return switch (await(request, "")) {

@@ -129,7 +129,7 @@ final class BlockingCall {
 
     private IOException timedOut(String what) {
         return new IOException(
-                name + " timed out: " + what, new RaftException(FailureReason.TIMED_OUT, what));
+                name + " timed out: " + what, RaftExceptions.of(FailureReason.TIMED_OUT, what));
     }
 
     private <T> T await(String method, Future<T> result) {

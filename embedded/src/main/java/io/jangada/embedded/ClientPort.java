@@ -28,21 +28,10 @@ public final class ClientPort {
     /** Has room for the largest request together with the largest response. */
     private static final int BUDGET_BYTES_MIN = 16 << 20;
 
-    final String address;
-    final String listen;
-    final int budgetBytes;
-    private final @Nullable TrustSource trust;
+    final ClientPortSettings settings;
 
-    private interface TrustSource {
-        X509ExtendedTrustManager load() throws IOException;
-    }
-
-    private ClientPort(
-            String address, String listen, int budgetBytes, @Nullable TrustSource trust) {
-        this.address = address;
-        this.listen = listen;
-        this.budgetBytes = budgetBytes;
-        this.trust = trust;
+    private ClientPort(String address, String listen, int budgetBytes, ClientPortSettings.@Nullable TrustSource trust) {
+        this.settings = new ClientPortSettings(address, listen, budgetBytes, trust);
     }
 
     /** Returns the settings for the {@code host:port} at which clients reach this process. */
@@ -57,7 +46,7 @@ public final class ClientPort {
      */
     public ClientPort withListen(String listen) {
         return new ClientPort(
-                address, PeerUrls.requireAddress("listen", listen), budgetBytes, trust);
+                settings.address(), PeerUrls.requireAddress("listen", listen), settings.budgetBytes(), settings.trust());
     }
 
     /**
@@ -67,13 +56,13 @@ public final class ClientPort {
     public ClientPort withAuthority(Path authority) {
         Arguments.requireNonNull("authority", authority);
         return new ClientPort(
-                address, listen, budgetBytes, () -> Trust.of(authority, null, Demands.NONE));
+                settings.address(), settings.listen(), settings.budgetBytes(), () -> Trust.of(authority, null, Demands.NONE));
     }
 
     /** Like {@link #withAuthority}, with a trust manager of your own. */
     public ClientPort withTrust(X509ExtendedTrustManager clients) {
         Arguments.requireNonNull("trust", clients);
-        return new ClientPort(address, listen, budgetBytes, () -> clients);
+        return new ClientPort(settings.address(), settings.listen(), settings.budgetBytes(), () -> clients);
     }
 
     /**
@@ -82,41 +71,6 @@ public final class ClientPort {
      */
     public ClientPort withMemoryBudget(long bytes) {
         Arguments.requireRange("the client port's memory budget", bytes, BUDGET_BYTES_MIN, 1 << 30);
-        return new ClientPort(address, listen, (int) bytes, trust);
-    }
-
-    /** Returns this port's TLS settings, which follow from those of the peers. */
-    @Nullable PeerTls loadTls(@Nullable PeerTls peers) throws IOException {
-        if (peers == null && trust == null) {
-            return null;
-        }
-        if (peers == null || !peers.mutual()) {
-            throw new IllegalArgumentException(
-                    "serveClients with TLS needs mutual tls between the members, or a client could"
-                            + " act as a member");
-        }
-        if (trust == null) {
-            throw new IllegalArgumentException(
-                    "serveClients with tls needs ClientPort.withAuthority, for an authority that"
-                            + " signs only clients");
-        }
-        TlsSource.requireCovers(peers, PeerUrls.parse("https://" + address), "the client port");
-        try {
-            return new PeerTls(
-                    peers.serves(),
-                    peers.asks(),
-                    new ClientTrust(trust.load(), peers.trust()),
-                    true,
-                    peers.protocols(),
-                    peers.suites(),
-                    peers.proof());
-        } catch (CertificateException | IOException unusable) {
-            throw new IOException(
-                    "serveClients: "
-                            + (unusable instanceof FileSystemException
-                                    ? unusable
-                                    : unusable.getMessage()),
-                    unusable);
-        }
+        return new ClientPort(settings.address(), settings.listen(), (int) bytes, settings.trust());
     }
 }

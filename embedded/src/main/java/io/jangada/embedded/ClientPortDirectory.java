@@ -21,7 +21,6 @@ import java.util.function.Consumer;
  * can change at any restart. The client port's event loop owns it.
  */
 final class ClientPortDirectory {
-    private static final Bytes QUESTION = Bytes.owned(new byte[] {2});
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(1);
     private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -42,19 +41,8 @@ final class ClientPortDirectory {
         this.own = own;
     }
 
-    /** Answers the peers' question for this member's port, and passes their other requests on. */
-    static Answerer answering(@Nullable ClientPort port, Answerer others) {
-        return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
-            if (request.equals(QUESTION)) {
-                callback.accept(port == null ? Bytes.EMPTY : Bytes.utf8(port.address));
-            } else {
-                others.answer(from, request, callback);
-            }
-        };
-    }
-
     CompletableFuture<ClientResponse> locate(RaftNode<?> member) {
-        long view = member.clientRequests().view();
+        long view = RunningMember.of(member).clientRequests().view();
         ServerId leader = member.node().status().leader();
         List<CompletableFuture<String>> ports = new ArrayList<>();
         peersOf(member)
@@ -94,7 +82,7 @@ final class ClientPortDirectory {
     }
 
     private static Map<Long, String> peersOf(RaftNode<?> member) {
-        return new Membership(member.node().members()).addresses();
+        return Memberships.of(member.node().members()).addresses();
     }
 
     private CompletableFuture<String> portOf(RaftNode<?> member, long id, String peerAddress) {
@@ -108,10 +96,10 @@ final class ClientPortDirectory {
                 || answer.port().getNow("").equals(UNKNOWN)) {
             String previous = answer == null ? UNKNOWN : answer.port().getNow(answer.previous());
             CompletableFuture<String> port = new CompletableFuture<>();
-            member.transport()
+            RunningMember.of(member).transport()
                     .ask(
                             new ServerId(id),
-                            QUESTION,
+                            ClientPortRequest.QUESTION,
                             ASK_TIMEOUT,
                             response ->
                                     port.complete(response == null ? previous : response.text()));

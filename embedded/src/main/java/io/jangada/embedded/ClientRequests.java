@@ -32,7 +32,7 @@ record ClientRequests<R>(
     /** Well above the longest time for which a client retries a command. */
     static final Duration SESSION_IDLE_TIMEOUT = Duration.ofHours(1);
 
-    record QueryHandler<Q, A>(RaftQuery<Q, A> query, Function<? super Q, ? extends A> function) {}
+    record QueryHandler<Q, A>(RaftCodec<Q> argument, RaftCodec<A> answer, Function<? super Q, ? extends A> function) {}
 
     /**
      * Returns a number that is never 0, and that members with the same leader and members share.
@@ -53,7 +53,7 @@ record ClientRequests<R>(
     CompletableFuture<ClientResponse> openSession() {
         requireResultCodec();
         if (node.clusterVersion() == ClusterVersion.INITIAL) {
-            throw new RaftException(
+            throw RaftExceptions.of(
                     FailureReason.BEHIND,
                     "a client's commands need cluster version 2, which a new cluster reaches once"
                             + " all its members have started");
@@ -79,7 +79,7 @@ record ClientRequests<R>(
                 && machine.resultCodec() instanceof RaftCodec<R> codec) {
             return codec;
         }
-        throw new RaftException(
+        throw RaftExceptions.of(
                 FailureReason.UNSUPPORTED,
                 "a client's commands need a TypedStateMachine whose resultCodec() is a RaftCodec");
     }
@@ -135,22 +135,21 @@ record ClientRequests<R>(
 
     private <Q, A> CompletableFuture<ClientResponse> answer(
             QueryHandler<Q, A> handler, ClientRequest request) {
-        RaftQuery<Q, A> query = handler.query();
-        requireCodec("this query's arguments", query.argument, request.payloadCodec());
-        requireCodec("this query's answers", query.answer, request.resultCodec());
+        requireCodec("this query's arguments", handler.argument(), request.payloadCodec());
+        requireCodec("this query's answers", handler.answer(), request.resultCodec());
         return node.read(
                         ReadMode.READ_INDEX,
                         () ->
-                                query.answer.encode(
+                                handler.answer().encode(
                                         handler.function()
-                                                .apply(query.argument.decode(request.payload()))))
+                                                .apply(handler.argument().decode(request.payload()))))
                 .thenApply(NodeOutcomes::valueOf)
                 .thenApply(answer -> success(requireSize("the answer", answer)));
     }
 
     static Bytes requireSize(String what, Bytes payload) {
         if (payload.size() > ChunkedMessage.PAYLOAD_BYTES_MAX) {
-            throw new RaftException(
+            throw RaftExceptions.of(
                     FailureReason.TOO_LARGE,
                     "%s has %d bytes, but a client's limit is %d"
                             .formatted(what, payload.size(), ChunkedMessage.PAYLOAD_BYTES_MAX));
@@ -167,6 +166,6 @@ record ClientRequests<R>(
     }
 
     private static RaftException invalid(String message) {
-        return new RaftException(FailureReason.INVALID, message);
+        return RaftExceptions.of(FailureReason.INVALID, message);
     }
 }

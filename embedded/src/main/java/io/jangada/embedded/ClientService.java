@@ -15,14 +15,14 @@ import java.util.concurrent.CompletableFuture;
 final class ClientService {
     private static final int MESSAGE_CHARS_MAX = 1000;
 
-    private final RemoteAccess access;
+    private final ServedGroups served;
     private final ClientPortDirectory directory;
     private final GroupShares shares;
 
-    ClientService(RemoteAccess access, ClientPort port) {
-        this.access = access;
-        this.directory = new ClientPortDirectory(port.address);
-        this.shares = new GroupShares(ClientCallServer.bytesForCalls(port.budgetBytes));
+    ClientService(ServedGroups served, ClientPortSettings port) {
+        this.served = served;
+        this.directory = new ClientPortDirectory(port.address());
+        this.shares = new GroupShares(ClientCallServer.bytesForCalls(port.budgetBytes()));
     }
 
     CompletableFuture<Bytes> handle(Bytes bytes) {
@@ -47,12 +47,12 @@ final class ClientService {
         GroupLookup groups = null;
         RaftNode<?> member;
         try {
-            access.requireCluster(request.cluster());
-            groups = access.groups();
+            served.requireCluster(request.cluster());
+            groups = served.groups();
             member = groups.member(request.group());
-            String stopped = member.stopReason();
+            String stopped = RunningMember.of(member).stopReason();
             if (stopped != null) {
-                throw new RaftException(FailureReason.STOPPED, stopped);
+                throw RaftExceptions.of(FailureReason.STOPPED, stopped);
             }
         } catch (RaftException absent) {
             return groups != null && request.kind() == ClientRequest.Kind.LOCATE
@@ -65,7 +65,7 @@ final class ClientService {
         }
         long bytes = (long) ClientCallServer.CALL_BYTES + request.payload().size();
         if (!shares.tryAcquire(request.group(), bytes)) {
-            throw new RaftException(
+            throw RaftExceptions.of(
                     FailureReason.BUSY,
                     "the pending requests fill this group's share of the client port");
         }
@@ -77,10 +77,10 @@ final class ClientService {
     private CompletableFuture<ClientResponse> execute(RaftNode<?> member, ClientRequest request) {
         return switch (request.kind()) {
             case LOCATE -> directory.locate(member);
-            case OPEN_SESSION -> member.clientRequests().openSession();
-            case CLOSE_SESSION -> member.clientRequests().closeSession(request);
-            case PROPOSE -> member.clientRequests().propose(request);
-            case QUERY -> member.clientRequests().query(request);
+            case OPEN_SESSION -> RunningMember.of(member).clientRequests().openSession();
+            case CLOSE_SESSION -> RunningMember.of(member).clientRequests().closeSession(request);
+            case PROPOSE -> RunningMember.of(member).clientRequests().propose(request);
+            case QUERY -> RunningMember.of(member).clientRequests().query(request);
         };
     }
 

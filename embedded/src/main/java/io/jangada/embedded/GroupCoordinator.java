@@ -216,7 +216,7 @@ record GroupCoordinator(HostSettings settings, HostCalls calls) {
                 .exceptionally(thrown -> {
                     Throwable failure = RetryLoop.unwrap(thrown);
                     throw failure instanceof RaftException raft
-                            ? new RaftException(
+                            ? RaftExceptions.of(
                                     raft.reason(),
                                     String.valueOf(raft.getMessage()),
                                     true,
@@ -226,6 +226,6 @@ record GroupCoordinator(HostSettings settings, HostCalls calls) {
     }
 
     static RaftException invalid(long group, String why) {
-        return new RaftException(FailureReason.INVALID, "group " + group + " " + why);
+        return RaftExceptions.of(FailureReason.INVALID, "group " + group + " " + why);
     }
 }

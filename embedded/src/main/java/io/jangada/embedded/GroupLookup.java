@@ -42,7 +42,7 @@ interface GroupLookup {
         @Override
         public RaftNode<?> member(long group) {
             if (group != ClientRequest.NO_GROUP) {
-                throw new RaftException(
+                throw RaftExceptions.of(
                         FailureReason.INVALID,
                         "group %d is unknown: this is a single RaftNode, so name no group"
                                 .formatted(group));
@@ -57,7 +57,7 @@ interface GroupLookup {
 
         @Override
         public @Nullable String peerAddress() {
-            return new Membership(node.node().members()).addresses().get(node.id());
+            return Memberships.of(node.node().members()).addresses().get(node.id());
         }
 
         @Override
@@ -81,20 +81,20 @@ interface GroupLookup {
         @Override
         public RaftNode<?> member(long group) {
             if (group < 0) {
-                throw new RaftException(
+                throw RaftExceptions.of(
                         FailureReason.INVALID,
                         "this is a RaftHost, so name a group (on the command line, with --group)");
             }
             try {
                 return host.group(group);
             } catch (IllegalArgumentException unknown) {
-                throw new RaftException(
+                throw RaftExceptions.of(
                         FailureReason.INVALID,
                         String.valueOf(unknown.getMessage()),
                         false,
                         unknown);
             } catch (IllegalStateException failed) {
-                throw new RaftException(
+                throw RaftExceptions.of(
                         FailureReason.STOPPED, String.valueOf(failed.getMessage()), false, failed);
             }
         }

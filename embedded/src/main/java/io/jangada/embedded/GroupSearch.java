@@ -89,7 +89,7 @@ final class GroupSearch {
         }
         if (unanswered == 0) {
             result.completeExceptionally(
-                    new RaftException(
+                    RaftExceptions.of(
                             reason,
                             String.join(
                                     "; ",

@@ -64,7 +64,7 @@ record HostCalls(
                     HostEnvironment environment = gate.environment();
                     if (attempts >= ATTEMPTS_MIN
                             && environment.clock().now() - startNanos > RECONNECT_WAIT.toNanos()) {
-                        throw new RaftException(
+                        throw RaftExceptions.of(
                                 FailureReason.TIMED_OUT,
                                 "host %s does not respond about group %d; call again once it does: %s"
                                         .formatted(
@@ -89,7 +89,7 @@ record HostCalls(
     private CompletableFuture<Response> attempt(HostRequest request) {
         RaftException stopped = gate.stopped();
         if (stopped != null) {
-            return CompletableFuture.failedFuture(stopped.asUnknown());
+            return CompletableFuture.failedFuture(RaftExceptions.asUnknown(stopped));
         }
         if (request.receiver().equals(settings.url())) {
             return local.apply(request)
@@ -115,13 +115,13 @@ record HostCalls(
         if (tls != null
                 && caller != null
                 && !tls.proof().test(caller, PeerUrls.parse(request.sender()).host())) {
-            throw new RaftException(
+            throw RaftExceptions.of(
                     FailureReason.INVALID,
                     "the caller's certificate does not name the host of "
                             + Arguments.quote(request.sender()));
         }
         if (!request.receiver().equals(settings.url())) {
-            throw new RaftException(
+            throw RaftExceptions.of(
                     FailureReason.INVALID,
                     "it must be named by this address, not by "
                             + Arguments.quote(PeerUrls.toAddress(request.receiver())));
@@ -138,16 +138,16 @@ record HostCalls(
             case RaftException raft ->
                     String.valueOf(raft.getMessage()).startsWith("host ")
                             ? raft
-                            : new RaftException(
+                            : RaftExceptions.of(
                                     raft.reason(),
                                     message,
                                     raft.mayHaveTakenEffect(),
                                     raft.getCause());
             case GroupCatalog.ConflictException conflict ->
-                    new RaftException(FailureReason.INVALID, message, false, conflict);
+                    RaftExceptions.of(FailureReason.INVALID, message, false, conflict);
             case Disk.NoSpace full ->
-                    new RaftException(FailureReason.NO_SPACE, message, true, full);
-            default -> new RaftException(FailureReason.STOPPED, where + failure, true, failure);
+                    RaftExceptions.of(FailureReason.NO_SPACE, message, true, full);
+            default -> RaftExceptions.of(FailureReason.STOPPED, where + failure, true, failure);
         };
     }
 }

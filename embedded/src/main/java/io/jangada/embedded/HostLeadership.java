@@ -51,7 +51,7 @@ final class HostLeadership {
 
     static boolean canHandOver(RaftNode<?> replica) {
         Node<?> node = replica.node();
-        return !replica.hasFailed()
+        return !RunningMember.of(replica).hasFailed()
                 && node.status().role() == Standing.LEADER
                 && node.members().voters().size() > 1;
     }
@@ -59,16 +59,16 @@ final class HostLeadership {
     /** Repeats a transfer until the replica does not lead, for at most four request timeouts. */
     static CompletableFuture<Boolean> handOver(long group, RaftNode<?> replica, RequestGate gate) {
         return RetryLoop.run(
-                replica.requestTimeout().multipliedBy(4),
+                RunningMember.of(replica).requestTimeout().multipliedBy(4),
                 gate,
                 loop -> {
-                    if (!canHandOver(replica) || replica.stopReason() != null) {
+                    if (!canHandOver(replica) || RunningMember.of(replica).stopReason() != null) {
                         return CompletableFuture.completedFuture(true);
                     }
                     return replica.node()
                             .transferLeadership(null)
                             .thenApply(outcome -> {
-                                throw new RaftException(
+                                throw RaftExceptions.of(
                                         FailureReason.TIMED_OUT,
                                         "no other voter of group %d has taken over the leadership: %s"
                                                 .formatted(group, outcome),

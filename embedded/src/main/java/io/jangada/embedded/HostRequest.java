@@ -56,11 +56,11 @@ record HostRequest(
                 String[] fields = decodeFields(bytes, 4);
                 boolean flag = Boolean.parseBoolean(fields[2]);
                 if (!fields[1].equals("OK")) {
-                    throw new RaftException(FailureReason.valueOf(fields[1]), fields[4], flag);
+                    throw RaftExceptions.of(FailureReason.valueOf(fields[1]), fields[4], flag);
                 }
                 return new Response(CatalogEntry.decode(fields[4]), flag, fields[3]);
             } catch (IOException | IllegalArgumentException malformed) {
-                throw unreadable(malformed).asUnknown();
+                throw RaftExceptions.asUnknown(unreadable(malformed));
             }
         }
     }
@@ -102,7 +102,7 @@ record HostRequest(
     }
 
     private static RaftException unreadable(Exception cause) {
-        return new RaftException(
+        return RaftExceptions.of(
                 FailureReason.UNSUPPORTED,
                 "a message between hosts is malformed, or of a newer release: "
                         + Arguments.quote(String.valueOf(cause.getMessage())));

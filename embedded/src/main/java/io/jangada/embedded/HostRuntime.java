@@ -249,9 +249,9 @@ final class HostRuntime<R> {
         leadership.beginDrain();
         List<RaftNode<R>> running =
                 replicas.nodes().values().stream()
-                        .filter(node -> node.stopReason() == null)
+                        .filter(node -> RunningMember.of(node).stopReason() == null)
                         .toList();
-        running.forEach(node -> node.refuseRequests(Objects.requireNonNull(stopReason())));
+        running.forEach(node -> RunningMember.of(node).refuseRequests(Objects.requireNonNull(stopReason())));
         long deadlineNanos = environment.clock().now() + settings.electionTimeout().toNanos();
         boolean waits = true;
         for (RaftNode<R> replica : running) {

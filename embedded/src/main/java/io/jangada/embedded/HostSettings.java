@@ -33,7 +33,7 @@ record HostSettings(
         Duration electionTimeout,
         GroupLimits limits,
         @Nullable Executor executor,
-        @Nullable ClientPort clientPort,
+        @Nullable ClientPortSettings clientPort,
         Set<String> administrators) {
     String address() {
         return PeerUrls.toAddress(url);
@@ -54,7 +54,7 @@ record HostSettings(
                 "the number of hosts",
                 Arguments.requireNonNull("hosts", hosts).size(),
                 1,
-                RaftNodeBuilder.MEMBERS_MAX);
+                MemberSettings.MEMBERS_MAX);
         SortedSet<String> sorted = new TreeSet<>();
         for (String host : hosts) {
             if (!sorted.add(toUrl("each of hosts", host))) {

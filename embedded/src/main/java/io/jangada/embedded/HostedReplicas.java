@@ -106,7 +106,7 @@ final class HostedReplicas<R> {
 
     <T> CompletableFuture<T> submit(long group, Callable<T> step) {
         if (tasks.isFull()) {
-            return CompletableFuture.failedFuture(RaftException.of(Reason.BUSY));
+            return CompletableFuture.failedFuture(RaftExceptions.of(Reason.BUSY));
         }
         return tasks.submit(
                 group,
@@ -162,7 +162,7 @@ final class HostedReplicas<R> {
             return opener.probeCodec(wanted, storage.directory().probe(group));
         }
         RaftNode<R> node = nodes.get(group);
-        return node == null ? "" : node.codecName();
+        return node == null ? "" : RunningMember.of(node).codecName();
     }
 
     private void check(CatalogEntry wanted) throws IOException {
@@ -203,14 +203,14 @@ final class HostedReplicas<R> {
     private CatalogEntry describe(long group) {
         RaftNode<R> node = nodes.get(group);
         Addresses members =
-                node == null ? Addresses.NONE : Membership.addressesOf(node.node().members());
+                node == null ? Addresses.NONE : Memberships.addressesOf(node.node().members());
         CatalogEntry entry = catalog.get(group);
         return members.urls().isEmpty() ? entry : entry.withMembers(members);
     }
 
     private boolean isRunning(long group) {
         RaftNode<R> node = nodes.get(group);
-        return node != null && node.stopReason() == null;
+        return node != null && RunningMember.of(node).stopReason() == null;
     }
 
     /** Starts a replica, unless it is running. */
@@ -234,7 +234,7 @@ final class HostedReplicas<R> {
             failures.put(group, reason);
             nodes.remove(group);
             opener.log(group).log(Level.ERROR, "cannot be opened: " + reason, failure);
-            throw new RaftException(
+            throw RaftExceptions.of(
                     FailureReason.STOPPED,
                     "group " + group + " cannot be opened: " + reason,
                     false,
@@ -253,7 +253,7 @@ final class HostedReplicas<R> {
     private void stop(long group, String why) throws IOException {
         RaftNode<R> node = nodes.get(group);
         if (node != null) {
-            node.refuseRequests("group " + group + " " + why);
+            RunningMember.of(node).refuseRequests("group " + group + " " + why);
             changes.incrementAndGet();
             node.close();
             storeHosts(group);
@@ -289,10 +289,10 @@ final class HostedReplicas<R> {
             return false;
         }
         storeHosts(group);
-        if (node.isRemoved()) {
+        if (RunningMember.of(node).isRemoved()) {
             catalog.remove(describe(group));
             deleteUnlisted(group);
-        } else if (node.hasFailed()) {
+        } else if (RunningMember.of(node).hasFailed()) {
             stop(group, "has failed");
         } else if (opener.leadership().isDraining()) {
             var unused = HostLeadership.handOver(group, node, gate);
@@ -380,8 +380,8 @@ final class HostedReplicas<R> {
     SortedMap<Long, String> failedGroups() {
         SortedMap<Long, String> all = new TreeMap<>(failures);
         nodes.forEach((group, node) -> {
-            String reason = node.stopReason();
-            if (reason != null && !node.isRemoved() && !catalog.hasTombstone(group)) {
+            String reason = RunningMember.of(node).stopReason();
+            if (reason != null && !RunningMember.of(node).isRemoved() && !catalog.hasTombstone(group)) {
                 all.put(group, reason);
             }
         });

@@ -32,14 +32,14 @@ final class LibraryRestore implements BackupRestorer.Target<IOException> {
     private final MemberSettings settings;
     private final Path directory;
     private final Path file;
-    private final RestoreOptions options;
+    private final RestoreSettings options;
     private String markerText = "";
 
-    LibraryRestore(MemberSettings settings, Path file, RestoreOptions options) {
+    LibraryRestore(MemberSettings settings, Path file, RestoreSettings options) {
         this.settings = settings;
         this.directory = settings.directory();
         this.file = Arguments.requireNonNull("backup", file);
-        this.options = Arguments.requireNonNull("options", options);
+        this.options = options;
         if (settings.founders().urls().isEmpty()) {
             throw new IllegalArgumentException(
                     "restore requires member for every member of the new cluster");
@@ -61,13 +61,13 @@ final class LibraryRestore implements BackupRestorer.Target<IOException> {
     record Plan(BackupInfo backup, BackupRestorer restorer, BackupRestorer.StateOpener state) {}
 
     Plan plan(StateMachine<?> machine, BlockingCall call) throws IOException {
-        BackupReport report = BackupReport.of(file);
-        BackupInfo backup = report.requireSound();
+        BackupCheck check = BackupCheck.of(file);
+        BackupInfo backup = check.requireSound();
         checkMatchesSettings(backup);
         requireRoom(backup.stateBytes(), BackupRestorer.freeBytes(directory));
         if (!(machine
                 instanceof DurableStateMachine)) { // A trial would fill the machine's own files.
-            report.loadInto(machine, call).requireSound();
+            check.loadInto(machine, call).requireSound();
         }
         call.throwIfAborted();
         ClusterRecord record =
@@ -78,8 +78,8 @@ final class LibraryRestore implements BackupRestorer.Target<IOException> {
                         settings.founders());
         LogPosition start =
                 new LogPosition(
-                        backup.index() + options.skippedIndexes,
-                        backup.term() + options.skippedTerms);
+                        backup.index() + options.skippedIndexes(),
+                        backup.term() + options.skippedTerms());
         return new Plan(
                 backup,
                 new BackupRestorer(record, backup.clusterVersion(), start),
@@ -123,7 +123,7 @@ final class LibraryRestore implements BackupRestorer.Target<IOException> {
     }
 
     private void checkMatchesSettings(BackupInfo backup) throws IOException {
-        String expected = Objects.requireNonNullElse(options.sourceCluster, settings.cluster());
+        String expected = Objects.requireNonNullElse(options.sourceCluster(), settings.cluster());
         if (!backup.cluster().equals(expected)) {
             throw new IOException(
                     "backup %s is of cluster %s, not \"%s\"; if it is the right file, name its cluster with RestoreOptions.withSourceCluster"
@@ -155,9 +155,9 @@ final class LibraryRestore implements BackupRestorer.Target<IOException> {
                         .formatted(
                                 settings.cluster(),
                                 backup.sha256(),
-                                options.skippedIndexes,
-                                options.skippedTerms,
-                                options.token));
+                                options.skippedIndexes(),
+                                options.skippedTerms(),
+                                options.token()));
     }
 
     /** Deletes what the restore has created, the marker last. */

@@ -51,7 +51,7 @@ final class LibraryVerifier extends DirectoryVerifier<IOException> {
         try (lock) {
             VerifiedDirectory verified = verify(disk);
             call.throwIfAborted(); // The reader turns any exception into a finding.
-            return new DirectoryReport(verified, snapshotLoaded);
+            return FacadeAccess.get().newDirectoryReport(verified, snapshotLoaded);
         }
     }
 

@@ -43,7 +43,7 @@ final class MemberEvents implements NodeListener, Stop {
     private @Nullable Membership published;
 
     private volatile Members committed = Members.NONE;
-    private volatile Membership membership = new Membership(Members.NONE);
+    private volatile Membership membership = Memberships.of(Members.NONE);
     private volatile @Nullable String stopReason;
 
     MemberEvents(
@@ -104,7 +104,7 @@ final class MemberEvents implements NodeListener, Stop {
 
     @Override
     public synchronized void membershipChanged(Members members) {
-        Membership next = new Membership(members);
+        Membership next = Memberships.of(members);
         membership = next;
         committed = members;
         if (!next.equals(published) && !next.voters().isEmpty()) {

@@ -35,8 +35,9 @@ record MemberSettings(
         @Nullable PeerTls tls,
         @Nullable Executor executor,
         List<RaftListener> listeners,
-        @Nullable ClientPort clientPort,
+        @Nullable ClientPortSettings clientPort,
         Map<String, ClientRequests.QueryHandler<?, ?>> queries) {
+    static final int MEMBERS_MAX = 64;
     Duration requestTimeout() {
         return Duration.ofNanos(config.requestTimeout());
     }

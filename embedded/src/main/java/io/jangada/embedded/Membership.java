@@ -24,22 +24,13 @@ public final class Membership {
     private final SortedMap<Long, String> addresses = new TreeMap<>();
 
     Membership(Members members) {
-        Addresses urls = addressesOf(members);
+        Addresses urls = Memberships.addressesOf(members);
         for (ServerId member : members.all()) {
             (members.isVoter(member) ? voters : learners).add(member.value());
             if (urls.sockets().containsKey(member)) {
                 String url = Objects.requireNonNull(urls.urls().get(member)).getFirst();
                 addresses.put(member.value(), PeerUrls.toAddress(url));
             }
-        }
-    }
-
-    /** Only a change made through {@link RaftNode#node} can store addresses in another format. */
-    static Addresses addressesOf(Members members) {
-        try {
-            return Addresses.of(members);
-        } catch (Malformed foreign) {
-            return Addresses.NONE;
         }
     }
 

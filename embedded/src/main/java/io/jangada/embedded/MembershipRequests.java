@@ -50,7 +50,7 @@ record MembershipRequests(
             var unused =
                     events.removal().thenRun(() -> result.complete(node.members().without(self())));
         }
-        return result.thenApply(Membership::new);
+        return result.thenApply(Memberships::of);
     }
 
     /** Re-admits the directory that this member has last refused for {@code id}. */
@@ -64,7 +64,7 @@ record MembershipRequests(
             throw invalid(id, NOT_A_MEMBER);
         }
         if (node.clusterVersion() == ClusterVersion.INITIAL) {
-            throw new RaftException(
+            throw RaftExceptions.of(
                     FailureReason.UNSUPPORTED,
                     "a re-admission needs cluster version 2; remove the member, and add it with a"
                             + " new id and an empty directory");
@@ -81,12 +81,12 @@ record MembershipRequests(
             case ReadmissionPlan.Ready(var readmission) ->
                     new MembershipChange.Readmit(id, readmission);
             case ReadmissionPlan.Rejected(String reason) ->
-                    throw new RaftException(FailureReason.INVALID, LibraryDirectory.reword(reason));
+                    throw RaftExceptions.of(FailureReason.INVALID, LibraryDirectory.reword(reason));
         };
     }
 
     static RaftException invalid(ServerId id, String why) {
-        return new RaftException(FailureReason.INVALID, "member " + id.value() + " " + why);
+        return RaftExceptions.of(FailureReason.INVALID, "member " + id.value() + " " + why);
     }
 
     private ServerId self() {
@@ -126,7 +126,7 @@ record MembershipRequests(
             try {
                 return Addresses.of(members);
             } catch (Malformed foreign) {
-                throw new RaftException(
+                throw RaftExceptions.of(
                         FailureReason.INVALID,
                         "the configuration's addresses cannot be read: " + foreign.what());
             }
@@ -199,7 +199,7 @@ record MembershipRequests(
                             .map(ServerId::value)
                             .toList();
             if (2 * down.size() >= next.voters().size()) {
-                throw new RaftException(
+                throw RaftExceptions.of(
                         FailureReason.TIMED_OUT,
                         ("without member %d the cluster would have no majority, because the voters"
                                         + " %s are not connected; start or remove those first")
@@ -229,11 +229,11 @@ record MembershipRequests(
                                                         + " has applied the log"
                                                 : "it is not connected, so check that it was"
                                                         + " started with join and listens at "
-                                                        + new Membership(committed)
+                                                        + Memberships.of(committed)
                                                                 .addresses()
                                                                 .get(id.value()));
             }
-            return new RaftException(FailureReason.TIMED_OUT, message, true);
+            return RaftExceptions.of(FailureReason.TIMED_OUT, message, true);
         }
 
         @Override
@@ -250,14 +250,14 @@ record MembershipRequests(
             return switch (outcome) {
                 case ChangeOutcome.Changed() when removesSelf() -> next;
                 case ChangeOutcome.Changed() -> throw waiting(next);
-                case ChangeOutcome.Unknown(Reason why) -> throw RaftException.ofWrite(why);
+                case ChangeOutcome.Unknown(Reason why) -> throw RaftExceptions.ofWrite(why);
                 case ChangeOutcome.Refused(Refusal why) ->
                         throw why == Refusal.BAD_CONFIGURATION
                                 ? invalid(
                                         id,
                                         "cannot be added: its id was removed, or the cluster"
                                                 + " already has 64 members")
-                                : new RaftException(
+                                : RaftExceptions.of(
                                         FailureReason.BUSY,
                                         "the leader cannot change the membership now: " + why);
             };

@@ -33,7 +33,7 @@ record MovePlan(long group, Members seen, String from, String to) {
     }
 
     private static @Nullable ServerId memberAt(Members members, String url) {
-        long id = ReplicaMove.memberAt(Membership.addressesOf(members), url);
+        long id = ReplicaMove.memberAt(Memberships.addressesOf(members), url);
         return id == 0 ? null : new ServerId(id);
     }
 
@@ -62,7 +62,7 @@ record MovePlan(long group, Members seen, String from, String to) {
                     group, "already has a replica on host " + PeerUrls.toAddress(to));
         }
         if (listed == null && holders.size() > 1) {
-            Map<Long, String> addresses = new Membership(seen).addresses();
+            Map<Long, String> addresses = Memberships.of(seen).addresses();
             throw GroupCoordinator.invalid(
                     group,
                     "has an unfinished move between the hosts %s; first move it from one of them to the other"

@@ -27,27 +27,27 @@ final class NodeOutcomes {
     static <R> RaftOutcome<R> ofProposal(Outcome<R> outcome) {
         return switch (outcome) {
             case Outcome.Applied<R> applied ->
-                    new RaftOutcome.Applied<>(applied.index(), applied.result(), null, false);
-            case Outcome.Refused<R> refused -> RaftException.ofWrite(refused.why()).toOutcome();
+                    FacadeAccess.get().newApplied(applied.index(), applied.result(), null, false);
+            case Outcome.Refused<R> refused -> RaftExceptions.toOutcome(RaftExceptions.ofWrite(refused.why()));
         };
     }
 
     static <R> RaftOutcome<R> appliedOrThrow(SessionOutcome<R> outcome) {
         return switch (outcome) {
             case SessionOutcome.Applied<R> applied ->
-                    new RaftOutcome.Applied<>(
+                    FacadeAccess.get().newApplied(
                             applied.index(), applied.result(), null, applied.repeated());
             case SessionOutcome.ResponseUnavailable<R> applied ->
-                    new RaftOutcome.Applied<>(applied.index(), null, applied.summary(), true);
+                    FacadeAccess.get().newApplied(applied.index(), null, applied.summary(), true);
             case SessionOutcome.Rejected<R> rejected -> throw failureOf(rejected.error());
-            case SessionOutcome.Failed<R> failed -> throw RaftException.ofWrite(failed.reason());
+            case SessionOutcome.Failed<R> failed -> throw RaftExceptions.ofWrite(failed.reason());
         };
     }
 
     /** Turns the exception of a failed proposal back into an outcome. */
     static <R> RaftOutcome<R> toOutcome(Throwable thrown) {
         if (RetryLoop.unwrap(thrown) instanceof RaftException failure) {
-            return failure.toOutcome();
+            return RaftExceptions.toOutcome(failure);
         }
         throw new CompletionException(thrown);
     }
@@ -55,20 +55,20 @@ final class NodeOutcomes {
     private static RaftException failureOf(SessionError error) {
         return switch (error) {
             case EXPIRED ->
-                    new RaftException(
+                    RaftExceptions.of(
                             FailureReason.SESSION_EXPIRED, "the session has expired or was closed");
             case UNSUPPORTED ->
-                    new RaftException(
+                    RaftExceptions.of(
                             FailureReason.UNSUPPORTED,
                             "sessions need StateMachine.resultCodec() on every member, and cluster"
                                     + " version 2, which a new cluster reaches once all its members"
                                     + " have started");
             case STALE_SEQUENCE ->
-                    new RaftException(
+                    RaftExceptions.of(
                             FailureReason.INVALID,
                             "the session has already declared this sequence number complete");
             case COMMAND_MISMATCH ->
-                    new RaftException(
+                    RaftExceptions.of(
                             FailureReason.INVALID,
                             "the session has used this sequence number for another command");
         };
@@ -78,7 +78,7 @@ final class NodeOutcomes {
         return switch (outcome) {
             case OpenSessionOutcome.Opened(SessionId id) -> id;
             case OpenSessionOutcome.Rejected(var error) -> throw failureOf(error);
-            case OpenSessionOutcome.Failed(var reason) -> throw RaftException.of(reason);
+            case OpenSessionOutcome.Failed(var reason) -> throw RaftExceptions.of(reason);
         };
     }
 
@@ -86,7 +86,7 @@ final class NodeOutcomes {
         switch (outcome) {
             case CloseSessionOutcome.Closed() -> {}
             case CloseSessionOutcome.Rejected(var error) -> throw failureOf(error);
-            case CloseSessionOutcome.Failed(var reason) -> throw RaftException.ofWrite(reason);
+            case CloseSessionOutcome.Failed(var reason) -> throw RaftExceptions.ofWrite(reason);
         }
     }
 
@@ -98,7 +98,7 @@ final class NodeOutcomes {
     static long indexOf(ReadOutcome outcome) {
         return switch (outcome) {
             case ReadOutcome.Ready(long index) -> index;
-            case ReadOutcome.Refused(var why) -> throw RaftException.of(why);
+            case ReadOutcome.Refused(var why) -> throw RaftExceptions.of(why);
         };
     }
 
@@ -106,7 +106,7 @@ final class NodeOutcomes {
         return switch (outcome) {
             case QueryOutcome.Answered<T> answered -> answered.value();
             case QueryOutcome.Threw<T> threw -> throw new CompletionException(threw.cause());
-            case QueryOutcome.Refused<T> refused -> throw RaftException.of(refused.why());
+            case QueryOutcome.Refused<T> refused -> throw RaftExceptions.of(refused.why());
         };
     }
 
@@ -122,7 +122,7 @@ final class NodeOutcomes {
                 return otherwise.apply(why);
             }
             Throwable cause = metrics.lastSnapshotFailure().orElseThrow();
-            return new RaftException(
+            return RaftExceptions.of(
                     FailureReason.BUSY,
                     "the state machine's snapshot failed: " + cause,
                     false,
@@ -136,7 +136,7 @@ final class NodeOutcomes {
             case SaveSnapshotOutcome.Saved(long index) -> index;
             case SaveSnapshotOutcome.UpToDate(long index) -> index;
             case SaveSnapshotOutcome.Unsupported() ->
-                    throw new RaftException(
+                    throw RaftExceptions.of(
                             FailureReason.UNSUPPORTED,
                             "the state machine has no snapshots; implement StreamingStateMachine");
             case SaveSnapshotOutcome.Refused(var why) -> throw refusal.apply(why);

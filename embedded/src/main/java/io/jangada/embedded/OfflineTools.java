@@ -83,7 +83,7 @@ public final class OfflineTools {
      * @throws IOException if the file cannot be read
      */
     public static BackupReport verifyBackup(Path file) throws IOException {
-        return BackupReport.of(Arguments.requireNonNull("file", file));
+        return new BackupReport(BackupCheck.of(Arguments.requireNonNull("file", file)));
     }
 
     /**
@@ -104,8 +104,8 @@ public final class OfflineTools {
             throws IOException {
         Arguments.requireNonNull("machine", machine);
         Arguments.requireDuration("timeout", timeout);
-        return BlockingCall.run(
-                "the verification", timeout, call -> verifyBackup(file).loadInto(machine, call));
+        Arguments.requireNonNull("file", file);
+        return new BackupReport(BlockingCall.run("the verification", timeout, call -> BackupCheck.of(file).loadInto(machine, call)));
     }
 
     /**

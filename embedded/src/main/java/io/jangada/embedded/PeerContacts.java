@@ -22,7 +22,7 @@ final class PeerContacts {
     /** A local member, and the id that the peer has in its group. */
     record Contact(RaftNode<?> member, long peerId) {
         boolean isConnected() {
-            return !member.transport().isUnreachable(new ServerId(peerId));
+            return !RunningMember.of(member).transport().isUnreachable(new ServerId(peerId));
         }
     }
 
@@ -66,7 +66,7 @@ final class PeerContacts {
     private static @Nullable RaftNode<?> findRunning(GroupLookup groups, long group) {
         try {
             RaftNode<?> member = groups.member(group);
-            return member.stopReason() == null ? member : null;
+            return RunningMember.of(member).stopReason() == null ? member : null;
         } catch (RaftException absent) {
             return null;
         }

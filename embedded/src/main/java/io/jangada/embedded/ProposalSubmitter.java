@@ -72,10 +72,10 @@ final class ProposalSubmitter<R> {
     }
 
     private CompletableFuture<RaftOutcome<R>> rejected(@Nullable String message) {
-        return CompletableFuture.completedFuture(invalid(message).<R>toOutcome());
+        return CompletableFuture.completedFuture(RaftExceptions.<R>toOutcome(invalid(message)));
     }
 
     private static RaftException invalid(@Nullable String message) {
-        return new RaftException(FailureReason.INVALID, String.valueOf(message));
+        return RaftExceptions.of(FailureReason.INVALID, String.valueOf(message));
     }
 }

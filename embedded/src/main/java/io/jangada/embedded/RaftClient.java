@@ -182,7 +182,7 @@ public final class RaftClient<C, R> implements AutoCloseable {
         try {
             return codec.decode(answer);
         } catch (IllegalArgumentException undecodable) {
-            throw new RaftException(
+            throw RaftExceptions.of(
                     FailureReason.INVALID,
                     String.valueOf(undecodable.getMessage()),
                     false,
@@ -199,10 +199,10 @@ public final class RaftClient<C, R> implements AutoCloseable {
                 REQUEST_BYTES + ClientRequests.requireSize("the request", request.payload()).size();
         synchronized (closeLock) {
             if (closed) {
-                throw new RaftException(FailureReason.STOPPED, CLOSED);
+                throw RaftExceptions.of(FailureReason.STOPPED, CLOSED);
             }
             if (!shares.tryAcquire(request.group(), bytes)) {
-                throw new RaftException(
+                throw RaftExceptions.of(
                         FailureReason.BUSY, "this client has too many pending requests");
             }
             return CompletableFuture.completedFuture(request)
@@ -247,7 +247,7 @@ public final class RaftClient<C, R> implements AutoCloseable {
     private CompletableFuture<Void> endRequestsAndSessions() {
         List.copyOf(pending)
                 .forEach(
-                        request -> request.abort(new RaftException(FailureReason.STOPPED, CLOSED)));
+                        request -> request.abort(RaftExceptions.of(FailureReason.STOPPED, CLOSED)));
         var ended =
                 groups.values().stream()
                         .map(RemoteGroup::closeSession)

@@ -177,8 +177,8 @@ public final class RaftHost<R> implements AutoCloseable {
                 ReplicaMove.memberAt(founders, settings.url()) != 0,
                 "hosts must include this host, " + address());
         Arguments.requireNonNull("backup", backup);
-        Arguments.requireNonNull("options", options);
-        return runLocally(group, () -> runtime.tools.restore(group, founders, backup, options));
+        RestoreSettings restore = Arguments.requireNonNull("options", options).settings();
+        return runLocally(group, () -> runtime.tools.restore(group, founders, backup, restore));
     }
 
     /**

@@ -32,7 +32,7 @@ public final class RaftHostBuilder<R> {
     private @Nullable String listen;
     private @Nullable TlsSource tls;
     private boolean plaintext;
-    private @Nullable ClientPort clientPort;
+    private @Nullable ClientPortSettings clientPort;
     private Set<String> administrators = Set.of();
     private @Nullable Executor executor;
     private Duration electionTimeout = RaftNodeBuilder.DEFAULT_ELECTION_TIMEOUT;
@@ -106,7 +106,7 @@ public final class RaftHostBuilder<R> {
      * whose memory is a part of the {@link #memoryBudget}.
      */
     public RaftHostBuilder<R> serveClients(ClientPort port) {
-        this.clientPort = Arguments.requireNonNull("serveClients", port);
+        this.clientPort = Arguments.requireNonNull("serveClients", port).settings;
         return this;
     }
 
@@ -174,7 +174,7 @@ public final class RaftHostBuilder<R> {
         long groupBytes =
                 Arguments.requireRange(
                         "memoryBudget less the client port's budget",
-                        budgetBytes - (clientPort == null ? 0 : clientPort.budgetBytes),
+                        budgetBytes - (clientPort == null ? 0 : clientPort.budgetBytes()),
                         GroupLimits.BUDGET_BYTES_MIN,
                         Long.MAX_VALUE);
         return new HostSettings(

@@ -68,67 +68,18 @@ public final class RaftNode<R> implements AutoCloseable {
     private static final Duration PROMOTION_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration SESSION_IDLE_TIMEOUT = Duration.ofHours(1);
 
-    private final ServerId self;
-    private final MemberSettings settings;
-    private final Host<?> host;
-    private final BootGuard bootGuard;
-    private volatile @Nullable String refusalReason;
-    private final CallbackExecutor callbacks;
-    private final MemberEvents events;
-    private final RequestGate gate;
+    final RunningMember<R> member;
     private final Node<R> node;
+    private final RequestGate gate;
     private final ProposalSubmitter<R> proposals;
     private final Duration requestTimeout;
-    private final long electionTimeoutNanos;
-    private final MembershipRequests changer;
-    private final TransferForwarder transfers;
-    private final BackupSource backups;
-    private final ClientRequests<R> clientRequests;
-    private final AtomicBoolean closing = new AtomicBoolean();
-    private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    /** Null in a host, which has one for all groups. */
-    private volatile @Nullable RemoteAccess remote;
-
-    /** For the node's log thread, which starts before {@link #node} is set. */
-    private volatile Supplier<Members> latestMembers = () -> Members.NONE;
-
-    RaftNode(MemberSettings settings, Host<?> host, StateMachine<R> machine) throws IOException {
-        Config config = settings.config();
-        GrpcTransport transport = host.transport();
-        long clusterId = host.storage().identity().clusterId();
-        this.self = config.self();
-        this.settings = settings;
-        this.host = host;
-        this.bootGuard = host.bootGuard();
-        this.callbacks =
-                settings.executor() instanceof CallbackExecutor shared
-                        ? shared
-                        : new CallbackExecutor("jangada-callback-" + self, settings.executor());
-        this.events =
-                new MemberEvents(
-                        self, callbacks, host.environment().clock()::logger, host::rewordAdvice);
-        this.gate = new RequestGate(host.environment(), callbacks, this::stopReason);
-        try {
-            this.node =
-                    host.start(
-                            config, machine, transport, events, this::nameOf, settings.versions());
-        } catch (UncheckedIOException unbound) {
-            throw new IOException(unbound.getMessage(), unbound.getCause());
-        }
-        this.latestMembers = node::members;
-        this.proposals = new ProposalSubmitter<>(node, machine);
-        this.requestTimeout = settings.requestTimeout();
-        this.electionTimeoutNanos = config.core().electionTimeoutMin();
-        this.changer = new MembershipRequests(node, host, events, gate, electionTimeoutNanos);
-        this.transfers = new TransferForwarder(node, transport, gate, requestTimeout);
-        transport.setRequestHandler(
-                ClientPortDirectory.answering(settings.clientPort(), transfers));
-        this.clientRequests = new ClientRequests<>(node, machine, settings.queries());
-        this.backups = new BackupSource(node, gate, settings, clusterId);
-        settings.listeners().forEach(events::addListener);
-        node.addListener(events);
-        events.awaitInitialState(host.environment(), requestTimeout);
+    RaftNode(RunningMember<R> member) {
+        this.member = member;
+        this.node = member.node();
+        this.gate = member.gate();
+        this.proposals = member.proposals();
+        this.requestTimeout = member.requestTimeout();
     }
 
     /**
@@ -140,82 +91,6 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     public static <R> RaftNodeBuilder<R> builder(StateMachine<R> machine) {
         return new RaftNodeBuilder<>(machine);
-    }
-
-    /** Serves clients and administrators, until {@link #close} closes {@code access}. */
-    void serve(RemoteAccess access) {
-        remote = access;
-        access.serve(new GroupLookup.OfNode(this));
-    }
-
-    ClientRequests<R> clientRequests() {
-        return clientRequests;
-    }
-
-    /** A member's name in the node's log lines. */
-    private String nameOf(ServerId member) {
-        List<String> urls =
-                Membership.addressesOf(latestMembers.get()).urls().getOrDefault(member, List.of());
-        return "member "
-                + member.value()
-                + (urls.isEmpty() ? "" : " at " + PeerUrls.toAddress(urls.getFirst()));
-    }
-
-    String codecName() {
-        return proposals.codecName();
-    }
-
-    GrpcTransport transport() {
-        return host.transport();
-    }
-
-    Duration requestTimeout() {
-        return requestTimeout;
-    }
-
-    boolean isRemoved() {
-        return events.removal().isDone();
-    }
-
-    boolean hasFailed() {
-        return events.hasFailed();
-    }
-
-    /** After this, {@link #close} waits neither for pending proposals nor for a successor. */
-    void refuseRequests(String reason) {
-        events.markStopped(reason);
-    }
-
-    boolean hasStopped() {
-        return events.stopReason() != null;
-    }
-
-    boolean isRefused() {
-        return bootGuard.isRefused();
-    }
-
-    /** Sets the {@link #stopReason} of a refused directory; null restores the usual one. */
-    void explainRefusal(@Nullable String reason) {
-        refusalReason = reason;
-    }
-
-    @Nullable String stopReason() {
-        String reason = events.stopReason();
-        if (reason == null && bootGuard.isRefused()) {
-            String explained = refusalReason;
-            if (explained != null) {
-                return explained;
-            }
-            String founding = bootGuard.founding().describe();
-            return host.rewordAdvice(
-                    founding != null
-                            ? founding
-                            : ("the peers refuse the directory of member %s, which is an older or a"
-                                   + " second copy; run \"jangada member readmit %1$s\" against a"
-                                   + " healthy member")
-                                    .formatted(self));
-        }
-        return reason;
     }
 
     /** Like {@link #awaitReady(Duration)}, for at most one minute. */
@@ -428,19 +303,13 @@ public final class RaftNode<R> implements AutoCloseable {
      * take twice the request timeout.
      */
     public CompletableFuture<Membership> readmitMember(long id) {
-        ServerId member = memberId(id);
-        return gate.submit(() -> changer.readmit(member, requestTimeout));
+        ServerId refused = memberId(id);
+        return gate.submit(() -> member.changer().readmit(refused, requestTimeout));
     }
 
     private CompletableFuture<Membership> change(MembershipChange change, Duration timeout) {
         Arguments.requireDuration("timeout", timeout);
-        return gate.submit(() -> changer.execute(change, timeout));
-    }
-
-    /** Makes a change only in a configuration for which {@code precondition} does not throw. */
-    CompletableFuture<Membership> changeIf(
-            MembershipChange change, Consumer<Members> precondition) {
-        return gate.submit(() -> changer.execute(change, precondition, requestTimeout));
+        return gate.submit(() -> member.changer().execute(change, timeout));
     }
 
     private static ServerId memberId(long id) {
@@ -449,12 +318,12 @@ public final class RaftNode<R> implements AutoCloseable {
 
     private List<String> urls(String address) {
         String checked = PeerUrls.requirePeerAddress("address", address);
-        return List.of(settings.urls().toUrl("the address", checked));
+        return List.of(member.settings().urls().toUrl("the address", checked));
     }
 
     /** Returns the latest membership that this member knows to be committed. */
     public Membership membership() {
-        return events.membership();
+        return member.events().membership();
     }
 
     /**
@@ -462,7 +331,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * the new leader's id. It skips voters that are behind in applying.
      */
     public CompletableFuture<Long> transferLeadership() {
-        return gate.submit(() -> transfers.transfer(null));
+        return gate.submit(() -> member.transfers().transfer(null));
     }
 
     /**
@@ -472,7 +341,7 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     public CompletableFuture<Long> transferLeadership(long to) {
         ServerId target = Arguments.requireId("to", to);
-        return gate.submit(() -> transfers.transfer(target));
+        return gate.submit(() -> member.transfers().transfer(target));
     }
 
     /**
@@ -482,9 +351,9 @@ public final class RaftNode<R> implements AutoCloseable {
      * FailureReason#BUSY} and that cause, and the member tries again by itself.
      */
     public CompletableFuture<Long> snapshot() {
-        var refusal = NodeOutcomes.snapshotRefusal(node.metrics(), RaftException::ofWrite);
+        var refusal = NodeOutcomes.snapshotRefusal(node.metrics(), RaftExceptions::ofWrite);
         return gate.submit(() ->
-                node.saveSnapshot(settings.stateMachineTimeout())
+                node.saveSnapshot(member.settings().stateMachineTimeout())
                         .thenApply(outcome -> NodeOutcomes.snapshotIndexOf(outcome, refusal)));
     }
 
@@ -502,7 +371,7 @@ public final class RaftNode<R> implements AutoCloseable {
      * @throws IllegalStateException if this member already has 64 listeners
      */
     public void addListener(RaftListener listener) {
-        events.addListener(Arguments.requireNonNull("listener", listener));
+        member.events().addListener(Arguments.requireNonNull("listener", listener));
     }
 
     /**
@@ -518,12 +387,12 @@ public final class RaftNode<R> implements AutoCloseable {
      *     state machine {@linkplain RaftNodeBuilder#stateMachineTimeout takes too long}
      */
     public BackupInfo backup(Path file) throws IOException {
-        return backups.writeTo(file, /* linearizable= */ true);
+        return member.backups().writeTo(file, /* linearizable= */ true);
     }
 
     /** Like {@link #backup(Path)}, into a stream, which is flushed but not closed. */
     public BackupInfo backup(OutputStream out) throws IOException {
-        return backups.writeTo(out, /* linearizable= */ true);
+        return member.backups().writeTo(out, /* linearizable= */ true);
     }
 
     /**
@@ -536,27 +405,27 @@ public final class RaftNode<R> implements AutoCloseable {
      *     within the request timeout
      */
     public BackupInfo backupLocal(Path file) throws IOException {
-        return backups.writeTo(file, /* linearizable= */ false);
+        return member.backups().writeTo(file, /* linearizable= */ false);
     }
 
     /** Like {@link #backupLocal(Path)}, into a stream, which is flushed but not closed. */
     public BackupInfo backupLocal(OutputStream out) throws IOException {
-        return backups.writeTo(out, /* linearizable= */ false);
+        return member.backups().writeTo(out, /* linearizable= */ false);
     }
 
     /** Returns this member's id. */
     public long id() {
-        return self.value();
+        return member.self().value();
     }
 
     /** Returns the cluster's name. */
     public String cluster() {
-        return settings.cluster();
+        return member.settings().cluster();
     }
 
     /** Returns this member's view of itself and of the cluster. */
     public RaftStatus status() {
-        return new RaftStatus(node, bootGuard, stopReason(), host::rewordAdvice);
+        return new RaftStatus(node, member.bootGuard(), member.stopReason(), member.host()::rewordAdvice);
     }
 
     /**
@@ -583,51 +452,6 @@ public final class RaftNode<R> implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (closing.getAndSet(true)) {
-            awaitClosed();
-            return;
-        }
-        boolean running = events.stopReason() == null;
-        events.markStopped("member " + self.value() + " was closed");
-        RemoteAccess access = remote;
-        if (access != null) {
-            access.close();
-        }
-        CompletableFuture<Void> released =
-                node.whenClosed().whenComplete((none, failure) -> releaseDirectory());
-        var unused = released.whenComplete((none, failure) -> closed.complete(null));
-        if (running) {
-            host.drain();
-            node.stop(settings.closeTimeout());
-        } else {
-            node.close(settings.closeTimeout());
-        }
-        awaitClosed();
-        if (released.isCompletedExceptionally()
-                && released.exceptionNow() instanceof UncheckedIOException unclosed) {
-            throw unclosed;
-        }
-    }
-
-    private void releaseDirectory() {
-        try {
-            host.close();
-        } finally {
-            if (!callbacks.equals(settings.executor())) {
-                callbacks.shutdown();
-            }
-        }
-    }
-
-    /** Allows for the three election timeouts that another caller may spend before it closes. */
-    private void awaitClosed() {
-        host.environment()
-                .await(closed, settings.closeTimeout().toNanos() + 3 * electionTimeoutNanos);
-        if (!closed.isDone()) {
-            throw new UncheckedIOException(
-                    new IOException(
-                            "member %d is still closing; its directory stays locked until its threads return"
-                                    .formatted(self.value())));
-        }
+        member.close();
     }
 }

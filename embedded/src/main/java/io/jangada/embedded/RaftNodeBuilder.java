@@ -50,7 +50,6 @@ public final class RaftNodeBuilder<R> {
     /** Not {@link ClusterVersion#LATEST}: a newer library must not raise the version by itself. */
     private static final int DEFAULT_CLUSTER_VERSION = 2;
 
-    static final int MEMBERS_MAX = 64;
     private static final int QUERIES_MAX = 256;
     static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
@@ -66,7 +65,7 @@ public final class RaftNodeBuilder<R> {
     private @Nullable String listen;
     private @Nullable TlsSource tls;
     private boolean plaintext;
-    private @Nullable ClientPort clientPort;
+    private @Nullable ClientPortSettings clientPort;
     private Set<String> administrators = Set.of();
     private final Map<String, ClientRequests.QueryHandler<?, ?>> queries = new TreeMap<>();
     private @Nullable Executor executor;
@@ -138,7 +137,7 @@ public final class RaftNodeBuilder<R> {
             throw new IllegalArgumentException(
                     "member " + id + " has the same address as another member, " + checked);
         }
-        Arguments.requireRange("the number of members", members.size() + 1L, 1, MEMBERS_MAX);
+        Arguments.requireRange("the number of members", members.size() + 1L, 1, MemberSettings.MEMBERS_MAX);
         members.put(member, checked);
         return this;
     }
@@ -155,7 +154,7 @@ public final class RaftNodeBuilder<R> {
                 "the number of addresses for join",
                 Arguments.requireNonNull("join", seeds).length,
                 1,
-                MEMBERS_MAX - this.seeds.size());
+                MemberSettings.MEMBERS_MAX - this.seeds.size());
         for (String seed : seeds) {
             this.seeds.add(PeerUrls.requirePeerAddress("join", seed));
         }
@@ -247,7 +246,7 @@ public final class RaftNodeBuilder<R> {
      * io.jangada.node.RaftCodec}.
      */
     public RaftNodeBuilder<R> serveClients(ClientPort port) {
-        this.clientPort = Arguments.requireNonNull("serveClients", port);
+        this.clientPort = Arguments.requireNonNull("serveClients", port).settings;
         return this;
     }
 
@@ -274,7 +273,7 @@ public final class RaftNodeBuilder<R> {
         queries.put(
                 name,
                 new ClientRequests.QueryHandler<>(
-                        query, Arguments.requireNonNull("handler", handler)));
+                        query.argument, query.answer, Arguments.requireNonNull("handler", handler)));
         return this;
     }
 
@@ -436,7 +435,8 @@ public final class RaftNodeBuilder<R> {
                             settings,
                             environment.apply(remote),
                             openMachine -> new LibraryBootstrap(settings, openMachine));
-            node.serve(remote);
+            node.member.setRemoteAccessCloser(remote::close);
+            remote.serve(new GroupLookup.OfNode(node));
             return node;
         } catch (Throwable failure) {
             remote.close();
@@ -444,7 +444,7 @@ public final class RaftNodeBuilder<R> {
         }
     }
 
-    RaftNode<R> start(
+    private RaftNode<R> start(
             MemberSettings settings,
             HostEnvironment environment,
             MemberBootstrap.Factory bootstraps)
@@ -471,7 +471,7 @@ public final class RaftNodeBuilder<R> {
             bootstrap.open(host);
             call.throwIfAborted();
             started = true; // From here on the state machine may have applied commands.
-            return new RaftNode<>(settings, host, machine);
+            return new RaftNode<>(new RunningMember<>(settings, host, machine));
         } catch (Throwable failure) {
             Closeable acquired = () -> call.release(host);
             try (acquired) {
@@ -514,19 +514,24 @@ public final class RaftNodeBuilder<R> {
     /** Like {@link #restore(Path)}, with options that must be the same on every member. */
     public BackupInfo restore(Path backup, RestoreOptions options) throws IOException {
         requireUnused();
-        LibraryRestore restorer = new LibraryRestore(settings(), backup, options);
+        LibraryRestore restorer = new LibraryRestore(settings(), backup, Arguments.requireNonNull("options", options).settings());
         started = true; // From here on the state machine may hold the backup's state.
         return BlockingCall.run(
                 "the restore", machineTimeout(), call -> restorer.restore(machine, call));
     }
 
-    /** A faulty factory may return one builder to several of the host's threads. */
-    synchronized void claimForHost(UnaryOperator<Config> fit) {
-        requireUnused();
-        fitToHost = fit;
+    ReplicaBuilder<R> asReplicaBuilder() {
+        return new InHost();
     }
 
-    void requireOnlyGroupSettings() {
+    private final class InHost implements ReplicaBuilder<R> {
+        @Override
+        public void claim(UnaryOperator<Config> fit) {
+            claimForHost(fit);
+        }
+
+        @Override
+public     void requireOnlyGroupSettings() {
         refuseInHost("cluster", cluster != null);
         refuseInHost("directory", directory != null);
         refuseInHost("self", self != null);
@@ -546,12 +551,35 @@ public final class RaftNodeBuilder<R> {
                 "maxClusterVersion must be at least 2 in a RaftHost, was 1");
     }
 
-    private static void refuseInHost(String setting, boolean isSet) {
-        check(!isSet, "the factory must not set " + setting + ", which the RaftHost decides");
+        @Override
+        public void setClientPort(@Nullable ClientPortSettings port) {
+            clientPort = port;
+        }
+
+        @Override
+        public StateMachine<R> machine() {
+            return machine;
+        }
+
+        @Override
+        public MemberSettings settings() throws IOException {
+            return RaftNodeBuilder.this.settings();
+        }
+
+        @Override
+        public RaftNode<R> start(MemberSettings settings, HostEnvironment environment, MemberBootstrap.Factory bootstraps) throws IOException {
+            return RaftNodeBuilder.this.start(settings, environment, bootstraps);
+        }
     }
 
-    StateMachine<R> machine() {
-        return machine;
+    /** A faulty factory may return one builder to several of the host's threads. */
+    private synchronized void claimForHost(UnaryOperator<Config> fit) {
+        requireUnused();
+        fitToHost = fit;
+    }
+
+    private static void refuseInHost(String setting, boolean isSet) {
+        check(!isSet, "the factory must not set " + setting + ", which the RaftHost decides");
     }
 
     private void requireUnused() {

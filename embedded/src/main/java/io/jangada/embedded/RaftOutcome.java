@@ -22,9 +22,9 @@ public sealed interface RaftOutcome<R> {
         return switch (this) {
             case Applied<R> applied -> applied.result();
             case Rejected<R>(var reason, var message) ->
-                    throw new RaftException(reason, "the command was not applied: " + message);
+                    throw RaftExceptions.of(reason, "the command was not applied: " + message);
             case Unknown<R>(var reason, var message) ->
-                    throw new RaftException(
+                    throw RaftExceptions.of(
                             reason, "the command may have been applied: " + message, true);
         };
     }

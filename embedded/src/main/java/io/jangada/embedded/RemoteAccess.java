@@ -18,34 +18,31 @@ import java.util.Set;
 final class RemoteAccess implements AutoCloseable {
     private static final int ADMINISTRATORS_MAX = 64;
 
-    private final String cluster;
+    private final ServedGroups served;
     private final AdminService admin;
     private final @Nullable ClientCallServer server;
-
-    /** Null before the start has ended, and after the close. */
-    private volatile @Nullable GroupLookup groups;
 
     RemoteAccess(
             String cluster,
             PeerUrls urls,
             @Nullable PeerTls tls,
-            @Nullable ClientPort port,
+            @Nullable ClientPortSettings port,
             Set<String> administrators)
             throws IOException {
         if (!administrators.isEmpty() && (tls == null || !tls.mutual())) {
             throw new IllegalArgumentException(
                     "administrators needs mutual tls, because only a certificate names a caller");
         }
-        this.cluster = cluster;
-        this.admin = new AdminService(this, tls, administrators);
+        this.served = new ServedGroups(cluster);
+        this.admin = new AdminService(served, tls, administrators);
         this.server =
                 port == null
                         ? null
                         : new ClientCallServer(
-                                PeerUrls.parse(urls.toUrl("the client port", port.listen)),
+                                PeerUrls.parse(urls.toUrl("the client port", port.listen())),
                                 port.loadTls(tls),
-                                port.budgetBytes,
-                                new ClientService(this, port)::handle);
+                                port.budgetBytes(),
+                                new ClientService(served, port)::handle);
     }
 
     static Set<String> requireAdministrators(String... names) {
@@ -68,29 +65,12 @@ final class RemoteAccess implements AutoCloseable {
     }
 
     void serve(GroupLookup started) {
-        groups = started;
-    }
-
-    GroupLookup groups() {
-        GroupLookup current = groups;
-        if (current == null) {
-            throw new RaftException(FailureReason.STOPPED, "this member is starting or stopping");
-        }
-        return current;
-    }
-
-    void requireCluster(String expected) {
-        if (!expected.equals(cluster)) {
-            throw new RaftException(
-                    FailureReason.INVALID,
-                    "this member belongs to cluster \"%s\", not %s"
-                            .formatted(cluster, Arguments.quote(expected)));
-        }
+        served.serve(started);
     }
 
     @Override
     public void close() {
-        groups = null;
+        served.stopServing();
         if (server != null) {
             server.close();
         }

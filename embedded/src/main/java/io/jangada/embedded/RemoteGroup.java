@@ -141,7 +141,7 @@ final class RemoteGroup {
         } else if (reason == FailureReason.BUSY) {
             refresh();
         }
-        return new RaftException(reason, message, unknown);
+        return RaftExceptions.of(reason, message, unknown);
     }
 
     /** Completes with the session, after one attempt to open it if there is none. */

@@ -88,7 +88,7 @@ final class RemoteRequest {
         if (slot == null) {
             RequestId id = session.tryBegin();
             if (id == null) {
-                throw new RaftException(
+                throw RaftExceptions.of(
                         FailureReason.BUSY,
                         "the client's oldest pending command is %d commands behind"
                                 .formatted(SessionLimits.WINDOW));
@@ -101,7 +101,7 @@ final class RemoteRequest {
     /** Returns the failure for the retry loop to judge. */
     private RaftException onFailure(Throwable thrown) {
         if (!(thrown instanceof RaftException failure)) {
-            return new RaftException(
+            return RaftExceptions.of(
                     FailureReason.INVALID,
                     "the request has failed: " + thrown,
                     slot != null,
@@ -118,7 +118,7 @@ final class RemoteRequest {
             // A new session would not recognise a command that the old one has applied.
             if (!mayBeApplied) {
                 releaseSlot();
-                return new RaftException(
+                return RaftExceptions.of(
                         FailureReason.BUSY, "the session has expired, and no new one is open yet");
             }
         }

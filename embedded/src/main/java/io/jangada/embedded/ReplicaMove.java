@@ -28,7 +28,7 @@ record ReplicaMove(HostCalls calls, RaftNode<?> node, CatalogEntry own, String f
      * The membership is read first: a voter that it lists was started before the target responds.
      */
     CompletableFuture<Void> run() {
-        return node.awaitReady(node.requestTimeout())
+        return node.awaitReady(RunningMember.of(node).requestTimeout())
                 .thenCompose(ready -> {
                     MovePlan plan = new MovePlan(own.group(), node.node().members(), from, to);
                     plan.requirePossible();
@@ -55,7 +55,7 @@ record ReplicaMove(HostCalls calls, RaftNode<?> node, CatalogEntry own, String f
         return calls.call(to, Step.CHECK, wanted)
                 .thenAccept(this::requireSameCodec)
                 .thenCompose(checked ->
-                        node.changeIf(join, current -> plan.requireJoinable(id, current)))
+                        RunningMember.of(node).changeIf(join, current -> plan.requireJoinable(id, current)))
                 .thenCompose(joined ->
                         GroupCoordinator.withEffect(
                                 start(plan, entry, wanted)
@@ -66,7 +66,7 @@ record ReplicaMove(HostCalls calls, RaftNode<?> node, CatalogEntry own, String f
         GroupCoordinator.requireOneCodec(
                 own.group(),
                 List.of(calls.settings().url(), to),
-                List.of(node.codecName(), target.codec()));
+                List.of(RunningMember.of(node).codecName(), target.codec()));
     }
 
     /** Returns the id of the member at {@code url}, or 0. */
@@ -80,7 +80,7 @@ record ReplicaMove(HostCalls calls, RaftNode<?> node, CatalogEntry own, String f
 
     private ClusterRecord recordOf(ServerId target, MovePlan plan) {
         ClusterRecord group = own.record();
-        Addresses peers = Membership.addressesOf(plan.seen());
+        Addresses peers = Memberships.addressesOf(plan.seen());
         ServerId replaced = plan.listed();
         return ClusterRecord.of(
                 group.name(),
@@ -107,7 +107,7 @@ record ReplicaMove(HostCalls calls, RaftNode<?> node, CatalogEntry own, String f
 
     /** If this fails too, the learner stays until the move is repeated. */
     private CompletableFuture<Boolean> revoke(MovePlan plan, ServerId target) {
-        return node.changeIf(
+        return RunningMember.of(node).changeIf(
                         new MembershipChange.Remove(target),
                         current -> plan.requireRevocable(target, current))
                 .thenCompose(removed -> deleteRemoved(to, target))
@@ -124,7 +124,7 @@ record ReplicaMove(HostCalls calls, RaftNode<?> node, CatalogEntry own, String f
         }
         return promoted.thenCompose(voter -> handOver(source.value()))
                 .thenCompose(none ->
-                        node.changeIf(
+                        RunningMember.of(node).changeIf(
                                 new MembershipChange.Remove(source),
                                 current -> plan.requireVoter(target, current)))
                 .thenCompose(removed -> deleteRemoved(from, source));

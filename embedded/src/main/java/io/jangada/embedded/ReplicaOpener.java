@@ -37,12 +37,13 @@ record ReplicaOpener<R>(
     RaftNode<R> start(CatalogEntry entry, ReplicaDirectory directory, RaftListener listener)
             throws IOException {
         long group = entry.group();
-        RaftNodeBuilder<R> builder;
+        ReplicaBuilder<R> builder;
         MemberSettings member;
         try {
             directory.clearIfNew();
-            builder = newBuilder(group, entry.record().memberId().value(), directory);
-            member = builder.listener(listener).settings();
+            long memberId = entry.record().memberId().value();
+            builder = ReplicaBuilder.of(newBuilder(group, memberId, directory).listener(listener));
+            member = builder.settings();
         } catch (Throwable failure) {
             directory.close();
             throw failure;
@@ -70,22 +71,20 @@ record ReplicaOpener<R>(
                 Arguments.requireNonNull(
                         "the factory's result",
                         factory.create(
-                                new GroupReplica(group, memberId, directory.machineDirectory())));
-        builder.claimForHost(config ->
+                                FacadeAccess.get().newGroupReplica(group, memberId, directory.machineDirectory())));
+        ReplicaBuilder<R> replica = ReplicaBuilder.of(builder);
+        replica.claim(config ->
                 settings.limits().fit(config.withPriority(leadership.preferenceOf(group))));
-        if (builder.machine() instanceof AutoCloseable machine) {
+        if (replica.machine() instanceof AutoCloseable machine) {
             directory.onClose(() -> close(group, machine));
         }
-        builder.requireOnlyGroupSettings();
+        replica.requireOnlyGroupSettings();
         builder.cluster(settings.nameOf(group))
                 .directory(directory.path())
                 .self(memberId)
                 .electionTimeout(settings.electionTimeout())
                 .executor(callbacks);
-        ClientPort clientPort = settings.clientPort();
-        if (clientPort != null) {
-            builder.serveClients(clientPort); // The replica only names it to its peers.
-        }
+        replica.setClientPort(settings.clientPort());
         PeerTls tls = settings.tls();
         if (tls != null) {
             return builder.tls(tls);
@@ -101,10 +100,9 @@ record ReplicaOpener<R>(
         long group = wanted.group();
         StateMachine<R> machine = null;
         try {
-            RaftNodeBuilder<R> builder =
-                    factory.create(
-                            new GroupReplica(group, wanted.record().memberId().value(), scratch));
-            builder.claimForHost(config -> config); // Throws if another replica uses the builder.
+            ReplicaBuilder<R> builder = ReplicaBuilder.of(factory.create(
+                            FacadeAccess.get().newGroupReplica(group, wanted.record().memberId().value(), scratch)));
+            builder.claim(config -> config); // Throws if another replica uses the builder.
             machine = builder.machine();
             return ProposalSubmitter.codecNameOf(machine);
         } catch (Throwable failure) {

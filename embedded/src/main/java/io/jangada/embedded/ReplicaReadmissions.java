@@ -61,18 +61,18 @@ final class ReplicaReadmissions {
 
     void onOpened(long group, RaftNode<?> node) {
         if (!Files.exists(marker(group))) {
-            if (node.isRefused()) {
-                opener.log(group).log(Level.WARNING, String.valueOf(node.stopReason()));
+            if (RunningMember.of(node).isRefused()) {
+                opener.log(group).log(Level.WARNING, String.valueOf(RunningMember.of(node).stopReason()));
             }
             return;
         }
-        if (node.isRefused()) {
+        if (RunningMember.of(node).isRefused()) {
             String reason =
                     "damage in the shared log may have cost this replica acknowledged writes; the"
                         + " other voters re-admit it automatically once they are a running"
                         + " majority. Only if they never can be, call forceNewGroup on the replica"
                         + " with the newest data";
-            node.explainRefusal(reason);
+            RunningMember.of(node).explainRefusal(reason);
             opener.log(group).log(Level.WARNING, reason);
         }
         askLater(group, node, 1);
@@ -89,17 +89,17 @@ final class ReplicaReadmissions {
     }
 
     private void askUnlessDone(long group, RaftNode<?> node, int attempt) {
-        if (node.hasStopped()) {
+        if (RunningMember.of(node).hasStopped()) {
             return;
         }
-        if (!node.isRefused()) {
+        if (!RunningMember.of(node).isRefused()) {
             finish(group, node);
             return;
         }
         CatalogEntry entry = storage.catalog().get(group);
         // The catalog may know of a change that the log has lost, and the reverse.
         List<String> peers =
-                Stream.of(entry, entry.withMembers(Membership.addressesOf(node.node().members())))
+                Stream.of(entry, entry.withMembers(Memberships.addressesOf(node.node().members())))
                         .flatMap(each -> each.hosts().stream())
                         .filter(host -> !host.equals(opener.settings().url()))
                         .distinct()
@@ -124,7 +124,7 @@ final class ReplicaReadmissions {
     }
 
     private void finish(long group, RaftNode<?> node) {
-        node.explainRefusal(null);
+        RunningMember.of(node).explainRefusal(null);
         try {
             Files.deleteIfExists(marker(group));
         } catch (IOException failure) {

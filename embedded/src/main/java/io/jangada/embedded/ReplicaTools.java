@@ -39,7 +39,7 @@ record ReplicaTools<R>(HostStorage storage, ReplicaOpener<R> opener, HostedRepli
             throws IOException {
         replicas.requireLive(group);
         RaftNode<R> node = replicas.nodes().get(group);
-        boolean running = node != null && node.stopReason() == null;
+        boolean running = node != null && RunningMember.of(node).stopReason() == null;
         if (node != null) {
             node.close();
         }
@@ -61,7 +61,7 @@ record ReplicaTools<R>(HostStorage storage, ReplicaOpener<R> opener, HostedRepli
         }
     }
 
-    BackupInfo restore(long group, Addresses founders, Path file, RestoreOptions options)
+    BackupInfo restore(long group, Addresses founders, Path file, RestoreSettings options)
             throws IOException {
         storage.catalog().checkRestorable(group);
         LibraryRestore.Plan plan;
@@ -71,13 +71,14 @@ record ReplicaTools<R>(HostStorage storage, ReplicaOpener<R> opener, HostedRepli
             founders.urls()
                     .forEach((id, urls) ->
                             builder.member(id.value(), PeerUrls.toAddress(urls.getFirst())));
-            MemberSettings member = builder.settings();
+            ReplicaBuilder<R> replica = ReplicaBuilder.of(builder);
+            MemberSettings member = replica.settings();
             LibraryRestore restore = new LibraryRestore(member, file, options);
             plan =
                     BlockingCall.run(
                             "the restore",
                             member.stateMachineTimeout(),
-                            call -> restore.plan(builder.machine(), call));
+                            call -> restore.plan(replica.machine(), call));
         }
         ClusterRecord record = plan.restorer().record();
         try (ReplicaDirectory directory = replicas.acquire(group)) {

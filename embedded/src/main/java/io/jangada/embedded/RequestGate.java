@@ -48,7 +48,7 @@ final class RequestGate implements RetryLoop.Policy {
     @Override
     public @Nullable RaftException stopped() {
         String reason = stopReason.get();
-        return reason == null ? null : new RaftException(FailureReason.STOPPED, reason);
+        return reason == null ? null : RaftExceptions.of(FailureReason.STOPPED, reason);
     }
 
     /** Repeats a read until one is linearizable. It completes on the member's threads. */
@@ -66,7 +66,7 @@ final class RequestGate implements RetryLoop.Policy {
     <R> CompletableFuture<RaftOutcome<R>> submitProposal(
             Supplier<CompletableFuture<RaftOutcome<R>>> request) {
         return submit(
-                request, refusal -> CompletableFuture.completedFuture(refusal.<R>toOutcome()));
+                request, refusal -> CompletableFuture.completedFuture(RaftExceptions.<R>toOutcome(refusal)));
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> submit(
@@ -79,7 +79,7 @@ final class RequestGate implements RetryLoop.Policy {
         if (pending.incrementAndGet() > PENDING_MAX) {
             pending.decrementAndGet();
             return refuse.apply(
-                    new RaftException(
+                    RaftExceptions.of(
                             FailureReason.BUSY,
                             PENDING_MAX + " requests wait for the cluster or for the executor"));
         }
@@ -109,7 +109,7 @@ final class RequestGate implements RetryLoop.Policy {
 
     @Override
     public RaftException noResponse(Duration timeout) {
-        return new RaftException(
+        return RaftExceptions.of(
                 FailureReason.TIMED_OUT,
                 "no response within %d ms; a majority may be down or unreachable"
                         .formatted(timeout.toMillis()));
@@ -132,6 +132,6 @@ final class RequestGate implements RetryLoop.Policy {
 
     @Override
     public Throwable asUnknown(Throwable failure) {
-        return failure instanceof RaftException raft ? raft.asUnknown() : failure;
+        return failure instanceof RaftException raft ? RaftExceptions.asUnknown(raft) : failure;
     }
 }

@@ -15,10 +15,10 @@ public final class RestoreOptions {
     private static final long SKIPPED_INDEXES_MAX = 1L << 48;
     private static final long SKIPPED_TERMS_MAX = 1L << 32;
 
-    final @Nullable String sourceCluster;
-    final String token;
-    final long skippedIndexes;
-    final long skippedTerms;
+    private final @Nullable String sourceCluster;
+    private final String token;
+    private final long skippedIndexes;
+    private final long skippedTerms;
 
     private RestoreOptions(
             @Nullable String sourceCluster, String token, long skippedIndexes, long skippedTerms) {
@@ -67,5 +67,9 @@ public final class RestoreOptions {
                 token,
                 skippedIndexes,
                 Arguments.requireRange("skippedTerms", count, 0, SKIPPED_TERMS_MAX));
+    }
+
+    RestoreSettings settings() {
+        return new RestoreSettings(sourceCluster, token, skippedIndexes, skippedTerms);
     }
 }

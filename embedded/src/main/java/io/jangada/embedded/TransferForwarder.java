@@ -49,7 +49,7 @@ record TransferForwarder(Node<?> node, GrpcTransport transport, RequestGate gate
         Status status = node.status();
         ServerId leader = status.leader();
         if (leader == null) {
-            throw new RaftException(FailureReason.NO_LEADER, "no leader is known");
+            throw RaftExceptions.of(FailureReason.NO_LEADER, "no leader is known");
         }
         firstLeader.compareAndSet(null, leader);
         if (to == null ? !leader.equals(firstLeader.get()) : leader.equals(to)) {
@@ -68,7 +68,7 @@ record TransferForwarder(Node<?> node, GrpcTransport transport, RequestGate gate
         }
         return answered.thenApply(response -> {
             RaftException failure =
-                    new RaftException(
+                    RaftExceptions.of(
                             FailureReason.TIMED_OUT,
                             "member %d has not handed its leadership over to %s%s"
                                     .formatted(

@@ -80,7 +80,7 @@ class HostLogDamageTest extends HostTestBase {
     void replicaThatIsRefusedForAnotherCauseNamesTheCommandAtEachStart() throws IOException {
         start(a);
         host(a).createGroup(1, List.of(a)).join();
-        Objects.requireNonNull(host(a).group(1).transport().bootGuard()).markRefused();
+        Objects.requireNonNull(RunningMember.of(host(a).group(1)).transport().bootGuard()).markRefused();
         stop(a);
         try (var warnings = new CapturedWarnings()) {
             start(a);

@@ -67,7 +67,7 @@ abstract class HostTestBase {
             host.groups()
                     .forEach(group ->
                             host.findGroup(group)
-                                    .ifPresent(node -> node.refuseRequests("stopped")));
+                                    .ifPresent(node -> RunningMember.of(node).refuseRequests("stopped")));
             host.close();
             hosts.remove(address);
         }
@@ -86,7 +86,7 @@ abstract class HostTestBase {
 
     Collection<String> members(String address, long group) {
         add(address, group, 0);
-        return new Membership(host(address).group(group).node().members()).addresses().values();
+        return Memberships.of(host(address).group(group).node().members()).addresses().values();
     }
 
     static void assertFails(CompletableFuture<?> call, String... texts) {

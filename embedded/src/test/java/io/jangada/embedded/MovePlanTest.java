@@ -27,7 +27,7 @@ class MovePlanTest {
     private int finished;
 
     private void apply(MembershipChange change) {
-        members = change.applyTo(members, Membership::addressesOf);
+        members = change.applyTo(members, Memberships::addressesOf);
     }
 
     private void begin() {

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RetryLoopTest {
     private final RaftException expired =
-            new RaftException(FailureReason.SESSION_EXPIRED, "expired");
+            RaftExceptions.of(FailureReason.SESSION_EXPIRED, "expired");
 
     private static RaftException failureAfter(RaftException... attempts) {
         Queue<RaftException> left = new ArrayDeque<>(List.of(attempts));
@@ -40,12 +40,12 @@ class RetryLoopTest {
 
     @Test
     void refusalAfterUnknownAttemptIsUnknown() {
-        RaftException busy = RaftException.ofWrite(Reason.BUSY);
-        RaftException timedOut = RaftException.ofWrite(Reason.TIMED_OUT);
+        RaftException busy = RaftExceptions.ofWrite(Reason.BUSY);
+        RaftException timedOut = RaftExceptions.ofWrite(Reason.TIMED_OUT);
 
-        assertThat(failureAfter(busy, expired).<Long>toOutcome())
+        assertThat(RaftExceptions.<Long>toOutcome(failureAfter(busy, expired)))
                 .isEqualTo(new RaftOutcome.Rejected<>(FailureReason.SESSION_EXPIRED, "expired"));
-        assertThat(failureAfter(timedOut, busy, expired).<Long>toOutcome())
+        assertThat(RaftExceptions.<Long>toOutcome(failureAfter(timedOut, busy, expired)))
                 .isEqualTo(new RaftOutcome.Unknown<>(FailureReason.SESSION_EXPIRED, "expired"));
     }
 
@@ -70,7 +70,7 @@ class RetryLoopTest {
     /** The JDK runs such a callback on the one timer thread of all futures. */
     @Test
     void callbackOfAnApplicationsTimeoutMayWaitForARequest() {
-        RaftException busy = RaftException.ofWrite(Reason.BUSY);
+        RaftException busy = RaftExceptions.ofWrite(Reason.BUSY);
         CompletableFuture<Boolean> timeout = new CompletableFuture<>();
         CompletableFuture<RaftException> waited =
                 timeout.thenApply(_ -> failureAfter(busy, expired));
