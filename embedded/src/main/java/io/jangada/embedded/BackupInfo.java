@@ -1,5 +1,6 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.backup.BackupSummary;
 import io.jangada.embedded.internal.backup.NodeBackupHeader;
 

@@ -1,19 +1,11 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.backup.BackupReader;
-import io.jangada.embedded.internal.backup.InvalidBackupException;
-import io.jangada.embedded.internal.backup.NodeBackupDecoder;
+import io.jangada.embedded.internal.admin.BackupCheck;
 import io.jangada.embedded.internal.offline.ReportText;
-import io.jangada.node.DurableStateMachine;
-import io.jangada.node.Loader;
-import io.jangada.node.StateMachine;
 import io.jangada.node.storage.Finding;
-import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

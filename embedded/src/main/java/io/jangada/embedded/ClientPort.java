@@ -1,17 +1,14 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.TlsSource;
-import io.jangada.embedded.internal.remote.ClientTrust;
+import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.ClientPortSettings;
+import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.tls.Demands;
 import io.jangada.tls.Trust;
-import io.jangada.transport.PeerTls;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
 
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -30,7 +27,11 @@ public final class ClientPort {
 
     final ClientPortSettings settings;
 
-    private ClientPort(String address, String listen, int budgetBytes, ClientPortSettings.@Nullable TrustSource trust) {
+    private ClientPort(
+            String address,
+            String listen,
+            int budgetBytes,
+            ClientPortSettings.@Nullable TrustSource trust) {
         this.settings = new ClientPortSettings(address, listen, budgetBytes, trust);
     }
 
@@ -46,7 +47,10 @@ public final class ClientPort {
      */
     public ClientPort withListen(String listen) {
         return new ClientPort(
-                settings.address(), PeerUrls.requireAddress("listen", listen), settings.budgetBytes(), settings.trust());
+                settings.address(),
+                PeerUrls.requireAddress("listen", listen),
+                settings.budgetBytes(),
+                settings.trust());
     }
 
     /**
@@ -56,13 +60,17 @@ public final class ClientPort {
     public ClientPort withAuthority(Path authority) {
         Arguments.requireNonNull("authority", authority);
         return new ClientPort(
-                settings.address(), settings.listen(), settings.budgetBytes(), () -> Trust.of(authority, null, Demands.NONE));
+                settings.address(),
+                settings.listen(),
+                settings.budgetBytes(),
+                () -> Trust.of(authority, null, Demands.NONE));
     }
 
     /** Like {@link #withAuthority}, with a trust manager of your own. */
     public ClientPort withTrust(X509ExtendedTrustManager clients) {
         Arguments.requireNonNull("trust", clients);
-        return new ClientPort(settings.address(), settings.listen(), settings.budgetBytes(), () -> clients);
+        return new ClientPort(
+                settings.address(), settings.listen(), settings.budgetBytes(), () -> clients);
     }
 
     /**

@@ -1,7 +1,12 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.admin.BackupCheck;
+import io.jangada.embedded.internal.admin.LibraryVerifier;
+import io.jangada.embedded.internal.admin.QuorumRecovery;
 import io.jangada.embedded.internal.group.StoppedReplicaDirectory;
+import io.jangada.embedded.internal.member.BlockingCall;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
@@ -105,7 +110,11 @@ public final class OfflineTools {
         Arguments.requireNonNull("machine", machine);
         Arguments.requireDuration("timeout", timeout);
         Arguments.requireNonNull("file", file);
-        return new BackupReport(BlockingCall.run("the verification", timeout, call -> BackupCheck.of(file).loadInto(machine, call)));
+        return new BackupReport(
+                BlockingCall.run(
+                        "the verification",
+                        timeout,
+                        call -> BackupCheck.of(file).loadInto(machine, call)));
     }
 
     /**

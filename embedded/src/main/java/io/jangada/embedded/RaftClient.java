@@ -1,7 +1,15 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.CallbackExecutor;
+import io.jangada.embedded.internal.client.RemoteCluster;
+import io.jangada.embedded.internal.client.RemoteGroup;
+import io.jangada.embedded.internal.client.RemoteRequest;
 import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.member.ClientRequests;
+import io.jangada.embedded.internal.member.NodeOutcomes;
+import io.jangada.embedded.internal.member.RaftExceptions;
+import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.embedded.internal.remote.ClientResponse;
 import io.jangada.embedded.internal.remote.GroupShares;

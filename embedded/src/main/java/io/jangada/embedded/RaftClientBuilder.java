@@ -1,6 +1,10 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.TlsSource;
+import io.jangada.embedded.internal.client.RemoteCluster;
+import io.jangada.embedded.internal.member.ClientRequests;
 import io.jangada.node.RaftCodec;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.internal.rpc.ClientChannels;

@@ -1,6 +1,6 @@
 package io.jangada.embedded;
 
-import io.jangada.node.Reason;
+import io.jangada.embedded.internal.member.FacadeAccess;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,13 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.admin.QuorumRecovery;
+import io.jangada.embedded.internal.admin.RestoreSettings;
+import io.jangada.embedded.internal.group.GroupCoordinator;
+import io.jangada.embedded.internal.group.HostRuntime;
+import io.jangada.embedded.internal.group.HostSettings;
+import io.jangada.embedded.internal.group.HostedReplicas;
+import io.jangada.embedded.internal.group.ReplicaMove;
 import io.jangada.embedded.internal.group.TaskWindow;
 import io.jangada.transport.Addresses;
 

@@ -1,7 +1,14 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.ClientPortSettings;
+import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.TlsSource;
+import io.jangada.embedded.internal.admin.RemoteAccess;
+import io.jangada.embedded.internal.client.GroupLookup;
 import io.jangada.embedded.internal.group.GroupLimits;
+import io.jangada.embedded.internal.group.HostRuntime;
+import io.jangada.embedded.internal.group.HostSettings;
 import io.jangada.transport.PeerTls;
 
 import org.jspecify.annotations.Nullable;

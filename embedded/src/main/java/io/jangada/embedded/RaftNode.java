@@ -1,10 +1,14 @@
 package io.jangada.embedded;
 
-import io.jangada.embedded.internal.CallbackExecutor;
-import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.host.RetryLoop;
+import io.jangada.embedded.internal.member.NodeOutcomes;
+import io.jangada.embedded.internal.member.ProposalSubmitter;
+import io.jangada.embedded.internal.member.RaftExceptions;
+import io.jangada.embedded.internal.member.RequestGate;
+import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.embedded.internal.membership.MembershipChange;
-import io.jangada.node.Config;
 import io.jangada.node.DurableStateMachine;
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.Node;
@@ -12,14 +16,11 @@ import io.jangada.node.RaftCodec;
 import io.jangada.node.ReadMode;
 import io.jangada.node.StateMachine;
 import io.jangada.node.TypedStateMachine;
-import io.jangada.node.boot.BootGuard;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.transport.GrpcTransport;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +34,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -425,7 +424,8 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Returns this member's view of itself and of the cluster. */
     public RaftStatus status() {
-        return new RaftStatus(node, member.bootGuard(), member.stopReason(), member.host()::rewordAdvice);
+        return new RaftStatus(
+                node, member.bootGuard(), member.stopReason(), member.host()::rewordAdvice);
     }
 
     /**

@@ -1,8 +1,22 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.ClientPortSettings;
+import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.TlsSource;
+import io.jangada.embedded.internal.admin.LibraryRestore;
+import io.jangada.embedded.internal.admin.RemoteAccess;
+import io.jangada.embedded.internal.client.GroupLookup;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.member.BlockingCall;
+import io.jangada.embedded.internal.member.ClientRequests;
+import io.jangada.embedded.internal.member.LibraryBootstrap;
+import io.jangada.embedded.internal.member.MemberBootstrap;
+import io.jangada.embedded.internal.member.MemberEvents;
+import io.jangada.embedded.internal.member.MemberSettings;
+import io.jangada.embedded.internal.member.ReplicaBuilder;
+import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Config;
 import io.jangada.node.DurableStateMachine;
@@ -137,7 +151,8 @@ public final class RaftNodeBuilder<R> {
             throw new IllegalArgumentException(
                     "member " + id + " has the same address as another member, " + checked);
         }
-        Arguments.requireRange("the number of members", members.size() + 1L, 1, MemberSettings.MEMBERS_MAX);
+        Arguments.requireRange(
+                "the number of members", members.size() + 1L, 1, MemberSettings.MEMBERS_MAX);
         members.put(member, checked);
         return this;
     }
@@ -273,7 +288,9 @@ public final class RaftNodeBuilder<R> {
         queries.put(
                 name,
                 new ClientRequests.QueryHandler<>(
-                        query.argument, query.answer, Arguments.requireNonNull("handler", handler)));
+                        query.argument,
+                        query.answer,
+                        Arguments.requireNonNull("handler", handler)));
         return this;
     }
 
@@ -514,7 +531,11 @@ public final class RaftNodeBuilder<R> {
     /** Like {@link #restore(Path)}, with options that must be the same on every member. */
     public BackupInfo restore(Path backup, RestoreOptions options) throws IOException {
         requireUnused();
-        LibraryRestore restorer = new LibraryRestore(settings(), backup, Arguments.requireNonNull("options", options).settings());
+        LibraryRestore restorer =
+                new LibraryRestore(
+                        settings(),
+                        backup,
+                        Arguments.requireNonNull("options", options).settings());
         started = true; // From here on the state machine may hold the backup's state.
         return BlockingCall.run(
                 "the restore", machineTimeout(), call -> restorer.restore(machine, call));
@@ -531,25 +552,25 @@ public final class RaftNodeBuilder<R> {
         }
 
         @Override
-public     void requireOnlyGroupSettings() {
-        refuseInHost("cluster", cluster != null);
-        refuseInHost("directory", directory != null);
-        refuseInHost("self", self != null);
-        refuseInHost("member", !members.isEmpty());
-        refuseInHost("join", !seeds.isEmpty());
-        refuseInHost("listen", listen != null);
-        refuseInHost("tls", tls != null);
-        refuseInHost("plaintext", plaintext);
-        refuseInHost("serveClients", clientPort != null);
-        refuseInHost("administrators", !administrators.isEmpty());
-        refuseInHost("executor", executor != null);
-        refuseInHost("electionTimeout", electionTimeout != null);
-        refuseInHost("heartbeatInterval", heartbeatInterval != null);
-        refuseInHost("leaderPriority", !priorities.isEmpty());
-        check(
-                maxClusterVersion > ClusterVersion.INITIAL,
-                "maxClusterVersion must be at least 2 in a RaftHost, was 1");
-    }
+        public void requireOnlyGroupSettings() {
+            refuseInHost("cluster", cluster != null);
+            refuseInHost("directory", directory != null);
+            refuseInHost("self", self != null);
+            refuseInHost("member", !members.isEmpty());
+            refuseInHost("join", !seeds.isEmpty());
+            refuseInHost("listen", listen != null);
+            refuseInHost("tls", tls != null);
+            refuseInHost("plaintext", plaintext);
+            refuseInHost("serveClients", clientPort != null);
+            refuseInHost("administrators", !administrators.isEmpty());
+            refuseInHost("executor", executor != null);
+            refuseInHost("electionTimeout", electionTimeout != null);
+            refuseInHost("heartbeatInterval", heartbeatInterval != null);
+            refuseInHost("leaderPriority", !priorities.isEmpty());
+            check(
+                    maxClusterVersion > ClusterVersion.INITIAL,
+                    "maxClusterVersion must be at least 2 in a RaftHost, was 1");
+        }
 
         @Override
         public void setClientPort(@Nullable ClientPortSettings port) {
@@ -567,7 +588,11 @@ public     void requireOnlyGroupSettings() {
         }
 
         @Override
-        public RaftNode<R> start(MemberSettings settings, HostEnvironment environment, MemberBootstrap.Factory bootstraps) throws IOException {
+        public RaftNode<R> start(
+                MemberSettings settings,
+                HostEnvironment environment,
+                MemberBootstrap.Factory bootstraps)
+                throws IOException {
             return RaftNodeBuilder.this.start(settings, environment, bootstraps);
         }
     }

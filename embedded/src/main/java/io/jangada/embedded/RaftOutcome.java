@@ -1,5 +1,6 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;

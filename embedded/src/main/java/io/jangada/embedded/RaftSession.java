@@ -1,6 +1,10 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.host.RetryLoop;
+import io.jangada.embedded.internal.member.NodeOutcomes;
+import io.jangada.embedded.internal.member.ProposalSubmitter;
+import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.node.Node;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.session.RequestId;

@@ -1,6 +1,8 @@
 package io.jangada.embedded;
 
 import io.grpc.ManagedChannel;
+import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.LoopbackNetwork;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.node.StateMachine;
 

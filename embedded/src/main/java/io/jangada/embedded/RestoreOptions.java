@@ -1,5 +1,8 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.admin.RestoreSettings;
+
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;

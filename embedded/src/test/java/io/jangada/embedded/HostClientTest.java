@@ -5,6 +5,9 @@ import static io.jangada.embedded.WordCounts.COUNT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.embedded.internal.client.GroupLookup;
+import io.jangada.embedded.internal.client.PeerContacts;
+
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;

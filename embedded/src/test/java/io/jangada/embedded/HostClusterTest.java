@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.group.GroupCoordinator;
+import io.jangada.embedded.internal.group.HostLeadership;
 import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
 import io.jangada.tls.Authority;

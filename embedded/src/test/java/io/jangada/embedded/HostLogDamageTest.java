@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Test;
@@ -80,7 +81,8 @@ class HostLogDamageTest extends HostTestBase {
     void replicaThatIsRefusedForAnotherCauseNamesTheCommandAtEachStart() throws IOException {
         start(a);
         host(a).createGroup(1, List.of(a)).join();
-        Objects.requireNonNull(RunningMember.of(host(a).group(1)).transport().bootGuard()).markRefused();
+        Objects.requireNonNull(RunningMember.of(host(a).group(1)).transport().bootGuard())
+                .markRefused();
         stop(a);
         try (var warnings = new CapturedWarnings()) {
             start(a);

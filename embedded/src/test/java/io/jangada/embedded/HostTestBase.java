@@ -2,6 +2,8 @@ package io.jangada.embedded;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.embedded.internal.member.Memberships;
+import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;
@@ -67,7 +69,8 @@ abstract class HostTestBase {
             host.groups()
                     .forEach(group ->
                             host.findGroup(group)
-                                    .ifPresent(node -> RunningMember.of(node).refuseRequests("stopped")));
+                                    .ifPresent(node ->
+                                            RunningMember.of(node).refuseRequests("stopped")));
             host.close();
             hosts.remove(address);
         }

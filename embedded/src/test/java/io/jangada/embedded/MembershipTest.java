@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.member.MemberEvents;
+import io.jangada.embedded.internal.member.MembershipRequests;
+import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.Config;

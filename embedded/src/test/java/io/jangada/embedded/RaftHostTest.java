@@ -3,9 +3,11 @@ package io.jangada.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.embedded.HostRequest.Step;
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.group.CatalogEntry;
+import io.jangada.embedded.internal.group.GroupCoordinator;
+import io.jangada.embedded.internal.group.HostRequest;
+import io.jangada.embedded.internal.group.HostRequest.Step;
 import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
 

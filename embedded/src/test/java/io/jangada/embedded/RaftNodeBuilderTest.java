@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.raft.ServerId;
 import io.jangada.testing.FreePorts;
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Records each event as a line of text. */
-class RecordingListener implements RaftListener {
-    final List<String> events = new CopyOnWriteArrayList<>();
+public class RecordingListener implements RaftListener {
+    public final List<String> events = new CopyOnWriteArrayList<>();
 
     void record(String event) {
         events.add(event);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.jangada.embedded.internal.admin.LibraryRestore;
 import io.jangada.embedded.internal.backup.BackupWriter;
 import io.jangada.embedded.internal.backup.NodeBackupHeader;
 import io.jangada.embedded.internal.host.DataDirectory;

@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Members with a {@link Counter} each, on loopback ports. */
-final class TestCluster implements AutoCloseable {
+public final class TestCluster implements AutoCloseable {
     /** Generous, because the machine may be busy. */
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    public static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Path root;
     private final Map<Long, String> addresses = new TreeMap<>();
@@ -29,7 +29,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Returns the exception with which {@code request} fails. */
-    static RaftException failureOf(CompletableFuture<?> request) {
+    public static RaftException failureOf(CompletableFuture<?> request) {
         try {
             throw new AssertionError("succeeded with " + request.join());
         } catch (CompletionException failed) {
@@ -97,7 +97,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Adds {@code amount} through a member, and returns the new sum. */
-    long add(long id, long amount) {
+    public long add(long id, long amount) {
         AtomicReference<RaftOutcome<Long>> outcome = new AtomicReference<>();
         Await.until(
                 "member " + id + " takes a proposal",

@@ -1,6 +1,6 @@
 /**
- * What {@code RaftNode} does not share with the server: the formats of its directory and of its
- * transfer requests, and its callback threads. Both use the subpackages. Not part of the API.
+ * What the library's members, hosts and clients have in common: the formats of the directory and of
+ * the requests between peers, argument checks, addresses and callback threads. Not part of the API.
  */
 @NullMarked
 package io.jangada.embedded.internal;

@@ -1,0 +1,50 @@
+package io.jangada.embedded.internal;
+
+import io.jangada.raft.ServerId;
+
+import java.time.Duration;
+import java.util.Objects;
+
+/** Argument checks whose messages name the setting. */
+public final class Arguments {
+    /** Keeps sums of nanoseconds far from overflow. */
+    private static final Duration DURATION_MAX = Duration.ofDays(365);
+
+    private static final int QUOTED_CHARS_MAX = 80;
+
+    private Arguments() {}
+
+    public static <T> T requireNonNull(String setting, T value) {
+        return Objects.requireNonNull(value, () -> setting + " must not be null");
+    }
+
+    public static ServerId requireId(String setting, long id) {
+        return new ServerId(requireRange(setting, id, 1, Long.MAX_VALUE));
+    }
+
+    public static long requireRange(String setting, long value, long min, long max) {
+        if (value < min || value > max) {
+            String range = max == Long.MAX_VALUE ? "at least " + min : "from " + min + " to " + max;
+            throw new IllegalArgumentException(setting + " must be " + range + ", was " + value);
+        }
+        return value;
+    }
+
+    public static Duration requireDuration(String setting, Duration value) {
+        if (requireNonNull(setting, value).compareTo(Duration.ofMillis(1)) < 0
+                || value.compareTo(DURATION_MAX) > 0) {
+            throw new IllegalArgumentException(
+                    setting + " must be from 1 ms to 365 days, was " + value);
+        }
+        return value;
+    }
+
+    /** Quotes text that comes from outside, so that it stays one short line. */
+    public static String quote(String text) {
+        String shown =
+                text.length() <= QUOTED_CHARS_MAX
+                        ? text
+                        : text.substring(0, QUOTED_CHARS_MAX) + "…";
+        return '"' + shown.replaceAll("\\p{Cc}", "?") + '"';
+    }
+}

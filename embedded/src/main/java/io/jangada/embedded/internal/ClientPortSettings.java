@@ -1,0 +1,64 @@
+package io.jangada.embedded.internal;
+
+import io.jangada.embedded.ClientPort;
+import io.jangada.embedded.internal.remote.ClientTrust;
+import io.jangada.transport.PeerTls;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.security.cert.CertificateException;
+
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * The validated settings of a {@link ClientPort}.
+ *
+ * @param address at which clients reach the port
+ * @param trust null unless the port serves TLS
+ */
+public record ClientPortSettings(
+        String address,
+        String listen,
+        int budgetBytes,
+        ClientPortSettings.@Nullable TrustSource trust) {
+    public interface TrustSource {
+        X509ExtendedTrustManager load() throws IOException;
+    }
+
+    /** Returns this port's TLS settings, which follow from those of the peers. */
+    public @Nullable PeerTls loadTls(@Nullable PeerTls peers) throws IOException {
+        if (peers == null && trust == null) {
+            return null;
+        }
+        if (peers == null || !peers.mutual()) {
+            throw new IllegalArgumentException(
+                    "serveClients with TLS needs mutual tls between the members, or a client could"
+                            + " act as a member");
+        }
+        if (trust == null) {
+            throw new IllegalArgumentException(
+                    "serveClients with tls needs ClientPort.withAuthority, for an authority that"
+                            + " signs only clients");
+        }
+        TlsSource.requireCovers(peers, PeerUrls.parse("https://" + address), "the client port");
+        try {
+            return new PeerTls(
+                    peers.serves(),
+                    peers.asks(),
+                    new ClientTrust(trust.load(), peers.trust()),
+                    true,
+                    peers.protocols(),
+                    peers.suites(),
+                    peers.proof());
+        } catch (CertificateException | IOException unusable) {
+            throw new IOException(
+                    "serveClients: "
+                            + (unusable instanceof FileSystemException
+                                    ? unusable
+                                    : unusable.getMessage()),
+                    unusable);
+        }
+    }
+}

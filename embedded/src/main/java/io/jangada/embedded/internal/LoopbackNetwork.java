@@ -1,0 +1,141 @@
+package io.jangada.embedded.internal;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
+import io.jangada.embedded.RaftTestCluster;
+import io.jangada.transport.Address;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.TransportSockets;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
+
+/** The ports of a {@link RaftTestCluster}, and the connections that it can cut. Thread-safe. */
+public final class LoopbackNetwork implements Closeable {
+    private static final String HOST = "127.0.0.1";
+
+    private record Connection(long from, long to, ManagedChannel channel) {}
+
+    private final List<Socket> reservations = new ArrayList<>();
+    private final Map<Integer, Long> memberByPort = new HashMap<>();
+    private final List<Connection> connections = new ArrayList<>();
+    private Set<Long> separated = Set.of();
+
+    /**
+     * Returns a free address. A socket that is bound but does not listen keeps the system from
+     * giving the port away while the member is stopped.
+     */
+    @SuppressWarnings("AddressSelection") // The default loopback address may be IPv6.
+    public synchronized String reserveAddress(long member) throws IOException {
+        Socket reservation = new Socket();
+        reservations.add(reservation);
+        reservation.setReuseAddress(true);
+        reservation.bind(new InetSocketAddress(HOST, 0));
+        int port = reservation.getLocalPort();
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.setReuseAddress(true);
+            probe.bind(reservation.getLocalSocketAddress());
+        } catch (BindException exclusive) {
+            reservation.close(); // Unlike Linux, this system lets no listener share the port.
+        }
+        memberByPort.put(port, member);
+        return HOST + ":" + port;
+    }
+
+    public TransportSockets newSockets(long member) {
+        return new MemberSockets(member, new ShadedPeerSockets());
+    }
+
+    /** Separates {@code members} from the others, and returns the channels that are ending. */
+    public List<ManagedChannel> separate(Set<Long> members) {
+        List<ManagedChannel> cut;
+        synchronized (this) {
+            separated = members;
+            cut = connections.stream().filter(this::isCut).map(Connection::channel).toList();
+        }
+        cut.forEach(ManagedChannel::shutdownNow);
+        return cut;
+    }
+
+    private boolean isCut(Connection connection) {
+        return separated.contains(connection.from()) != separated.contains(connection.to());
+    }
+
+    private synchronized ManagedChannel register(long from, Address to, ManagedChannel channel) {
+        connections.removeIf(each -> each.channel().isShutdown());
+        var connection =
+                new Connection(from, memberByPort.getOrDefault(to.socket().getPort(), 0L), channel);
+        connections.add(connection);
+        return isCut(connection) ? channel.shutdownNow() : channel;
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        for (Socket reservation : reservations) {
+            reservation.close();
+        }
+    }
+
+    private final class MemberSockets implements TransportSockets {
+        private final long member;
+        private final TransportSockets sockets;
+
+        MemberSockets(long member, TransportSockets sockets) {
+            this.member = member;
+            this.sockets = sockets;
+        }
+
+        @Override
+        public ManagedChannel newPeerChannel(
+                TransportSettings settings, Address address, ScheduledExecutorService loop) {
+            return register(member, address, sockets.newPeerChannel(settings, address, loop));
+        }
+
+        @Override
+        public ManagedChannel newSeedChannel(
+                Address address, @Nullable PeerTls tls, Duration connectTimeout) {
+            return register(member, address, sockets.newSeedChannel(address, tls, connectTimeout));
+        }
+
+        @Override
+        public Server newServer(TransportSettings settings, ServerServiceDefinition service) {
+            return sockets.newServer(settings, service);
+        }
+
+        @Override
+        public ScheduledExecutorService raftLoop() {
+            return sockets.raftLoop();
+        }
+
+        @Override
+        public ScheduledExecutorService nextEventLoop() {
+            return sockets.nextEventLoop();
+        }
+
+        @Override
+        public boolean isInEventLoop(ScheduledExecutorService loop) {
+            return sockets.isInEventLoop(loop);
+        }
+
+        @Override
+        public boolean shutdown(Duration timeout) {
+            return sockets.shutdown(timeout);
+        }
+    }
+}

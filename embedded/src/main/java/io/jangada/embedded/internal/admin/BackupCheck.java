@@ -1,0 +1,81 @@
+package io.jangada.embedded.internal.admin;
+
+import io.jangada.embedded.BackupInfo;
+import io.jangada.embedded.internal.backup.BackupReader;
+import io.jangada.embedded.internal.backup.InvalidBackupException;
+import io.jangada.embedded.internal.backup.NodeBackupDecoder;
+import io.jangada.embedded.internal.member.BlockingCall;
+import io.jangada.embedded.internal.member.FacadeAccess;
+import io.jangada.node.DurableStateMachine;
+import io.jangada.node.Loader;
+import io.jangada.node.StateMachine;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * What the checks of a backup file have found so far.
+ *
+ * @param info null if the file is damaged or is not a backup
+ * @param problem null if the backup is sound
+ */
+public record BackupCheck(Path file, @Nullable BackupInfo info, @Nullable String problem) {
+    /** Checks all checksums of {@code file}. */
+    public static BackupCheck of(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            throw new IOException(
+                    "backup " + file + (Files.exists(file) ? " is not a file" : " does not exist"));
+        }
+        try (var reader = BackupReader.open(file, new NodeBackupDecoder())) {
+            return new BackupCheck(
+                    file, FacadeAccess.get().newBackupInfo(reader.finish(true)), null);
+        } catch (InvalidBackupException invalid) {
+            return new BackupCheck(file, null, invalid.getMessage());
+        }
+    }
+
+    /** Loads a sound backup into {@code machine}, and returns the check that includes this. */
+    public BackupCheck loadInto(StateMachine<?> machine, BlockingCall call) throws IOException {
+        if (info == null || problem != null) {
+            return this;
+        }
+        if (machine instanceof DurableStateMachine<?> durable
+                && call.callMachine("DurableStateMachine.open", durable::open).index() > 0) {
+            throw new IllegalArgumentException(
+                    "machine holds a member's data, which the backup would replace; pass one with"
+                            + " empty storage");
+        }
+        try (var reader = BackupReader.open(file, new NodeBackupDecoder())) {
+
+            Loader loader =
+                    call.restorer(() ->
+                            machine instanceof DurableStateMachine<?> durable
+                                    ? durable.restorer(info.clusterVersion())
+                                    : machine.restorer());
+            for (Bytes piece = reader.next(); piece != null; piece = reader.next()) {
+                loader.take(piece);
+            }
+            reader.finish(true);
+            loader.end();
+            return this;
+        } catch (RuntimeException thrown) {
+            call.throwIfAborted();
+            return new BackupCheck(
+                    file,
+                    info,
+                    "%s cannot load the state: %s".formatted(machine.getClass().getName(), thrown));
+        }
+    }
+
+    /** Returns the backup's description, or throws what is wrong with it. */
+    BackupInfo requireSound() throws IOException {
+        if (info == null || problem != null) {
+            throw new IOException("backup " + file + " cannot be restored: " + problem);
+        }
+        return info;
+    }
+}

@@ -1,0 +1,127 @@
+package io.jangada.embedded.internal.admin;
+
+import io.jangada.embedded.DirectoryReport;
+import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.embedded.internal.member.BlockingCall;
+import io.jangada.embedded.internal.member.FacadeAccess;
+import io.jangada.embedded.internal.offline.DirectoryVerifier;
+import io.jangada.embedded.internal.offline.VerifiedDirectory;
+import io.jangada.node.DurableStateMachine;
+import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.StateMachine;
+import io.jangada.node.StorageReader;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Finding;
+import io.jangada.node.storage.Inspection;
+import io.jangada.node.storage.ReadOnlyDisk;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The library's part of a verification: its record, the application's machine and its texts. */
+public final class LibraryVerifier extends DirectoryVerifier<IOException> {
+    private final @Nullable StateMachine<?> machine;
+    private final LibraryDirectory files;
+    private final BlockingCall call;
+    private boolean snapshotLoaded;
+
+    public LibraryVerifier(Path directory, @Nullable StateMachine<?> machine, BlockingCall call) {
+        this(new LibraryDirectory(Arguments.requireNonNull("directory", directory)), machine, call);
+    }
+
+    public LibraryVerifier(
+            LibraryDirectory files, @Nullable StateMachine<?> machine, BlockingCall call) {
+        super(files.path());
+        this.files = files;
+        this.machine = machine;
+        this.call = call;
+    }
+
+    public DirectoryReport report() throws IOException {
+        Disk disk = openReadOnly();
+        Closeable lock =
+                machine instanceof DurableStateMachine
+                        ? () -> call.release(disk::close)
+                        : disk::close;
+        try (lock) {
+            VerifiedDirectory verified = verify(disk);
+            call.throwIfAborted(); // The reader turns any exception into a finding.
+            return FacadeAccess.get().newDirectoryReport(verified, snapshotLoaded);
+        }
+    }
+
+    public Bytes readCommand(long index) throws IOException {
+        try (Disk disk = openReadOnly()) {
+            Inspection storage = inspect(disk, files.readRecord());
+            return new StorageReader(disk, storage).readCommand(index);
+        }
+    }
+
+    /** Refuses a path that is mistyped, so that no caller creates or reports an empty member. */
+    Disk openReadOnly() throws IOException {
+        if (Files.isRegularFile(directory)) {
+            throw new IOException(
+                    directory + " is a file, not a data directory; verifyBackup checks a backup");
+        }
+        files.requireNoHost();
+        Path member = directory.resolve(DataDirectory.MEMBER);
+        if (!Files.isDirectory(member)) {
+            files.requireNoUnfinishedRestore();
+            throw new IOException(
+                    "%s is not the data directory of a RaftNode: it has no subdirectory \"%s\""
+                            .formatted(directory, DataDirectory.MEMBER));
+        }
+        return ReadOnlyDisk.open(member, (file, bytes) -> call.throwIfAborted());
+    }
+
+    @Override
+    protected @Nullable ClusterRecord checkRecord() {
+        try {
+            return files.readRecord();
+        } catch (IOException unusable) {
+            add(Finding.Effect.REFUSED, String.valueOf(unusable.getMessage()));
+            return null;
+        }
+    }
+
+    @Override
+    protected @Nullable Supplier<Position> machineOpener() {
+        return machine instanceof DurableStateMachine<?> durable
+                ? () -> call.callMachine("DurableStateMachine.open", durable::open)
+                : null;
+    }
+
+    @Override
+    protected void checkContents(StorageReader reader, Consumer<Finding> findings)
+            throws IOException {
+        // A snapshot would replace the data of a durable machine.
+        if (machine != null && !(machine instanceof DurableStateMachine)) {
+            snapshotLoaded = reader.readNewestSnapshot(call.restorer(machine::restorer), findings);
+        }
+    }
+
+    @Override
+    protected String reword(String finding) {
+        return LibraryDirectory.reword(finding);
+    }
+
+    @Override
+    protected String describePeersDamage(IOException cause) {
+        return String.valueOf(cause.getMessage());
+    }
+
+    @Override
+    protected IOException inUse(Disk.InUse cause) {
+        return new IOException(cause.getMessage() + "; stop the member first", cause);
+    }
+}

@@ -1,0 +1,134 @@
+package io.jangada.embedded.internal.admin;
+
+import io.jangada.embedded.OfflineTools;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.RecoveryPlan;
+import io.jangada.embedded.internal.member.BlockingCall;
+import io.jangada.embedded.internal.offline.ForcedCluster;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.Inspection;
+import io.jangada.node.storage.NewCluster;
+import io.jangada.node.storage.Opening;
+import io.jangada.raft.Malformed;
+import io.jangada.raft.ServerId;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.List;
+
+/**
+ * The guards of {@link OfflineTools#forceNewCluster}: makes a stopped member a {@link
+ * ForcedCluster} only if it is the survivor that the caller names, and only once.
+ */
+public final class QuorumRecovery {
+    private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
+
+    private final LibraryDirectory directory;
+    private final long clusterId;
+    private final ServerId self;
+
+    public QuorumRecovery(LibraryDirectory directory, String clusterId, long memberId) {
+        this.directory = directory;
+        this.clusterId = parseClusterId(clusterId);
+        this.self = Arguments.requireId("memberId", memberId);
+    }
+
+    public static long parseClusterId(String clusterId) {
+        if (!Arguments.requireNonNull("clusterId", clusterId).matches("\\p{XDigit}{1,16}")) {
+            throw new IllegalArgumentException(
+                    "clusterId must be the hexadecimal id that verify reports, was "
+                            + Arguments.quote(clusterId));
+        }
+        return Long.parseUnsignedLong(clusterId, 16);
+    }
+
+    /** Returns the new cluster's id. */
+    public long forceNewCluster(BlockingCall call) throws IOException {
+        LibraryVerifier verifier = new LibraryVerifier(directory, null, call);
+        try (Disk readOnly = verifier.openReadOnly();
+                directory) {
+            directory.lock();
+            ClusterRecord record = directory.readRecord();
+            if (record == null) {
+                throw refusal("it holds no member");
+            }
+            Inspection storage;
+            try (readOnly) {
+                storage = verifier.inspect(readOnly, record);
+            }
+            checkSurvivor(storage);
+            NewCluster alone = new ForcedCluster(record, ownUrls(record, storage)).create();
+            // The storage accepts only its current and its previous id, and a crash may have left
+            // the record at the previous one.
+            ClusterRecord before = record.withClusterId(clusterId);
+            if (!before.equals(record) && !isInterrupted(storage)) {
+                directory.writeRecord(before);
+            }
+            long newClusterId = force(before, alone);
+            directory.writeRecord(record.withClusterId(newClusterId));
+            return newClusterId;
+        }
+    }
+
+    private void checkSurvivor(Inspection storage) throws IOException {
+        Identity identity = storage.identity();
+        Inspection.Place last = storage.usable();
+        if (identity == null || last == null) {
+            throw refusal(storage.findings().getLast().what());
+        }
+        if (!identity.memberId().equals(self)) {
+            throw refusal(
+                    "it belongs to member %d, not %d"
+                            .formatted(identity.memberId().value(), self.value()));
+        }
+        if (identity.clusterId() != clusterId && !isInterrupted(storage)) {
+            throw refusal(
+                    "it belongs to cluster %x, not %x. If an earlier call has recovered it, just start the member"
+                            .formatted(identity.clusterId(), clusterId));
+        }
+        if (last.index() == 0) {
+            throw refusal("its log is empty, so the new cluster would have no data");
+        }
+    }
+
+    /** The directory then has the new id already, and recovery checks the previous one. */
+    private static boolean isInterrupted(Inspection storage) {
+        return storage.findings().stream()
+                .map(finding -> LibraryDirectory.reword(finding.what()))
+                .anyMatch(what -> what.endsWith(LibraryDirectory.UNFINISHED_FORCE));
+    }
+
+    private List<String> ownUrls(ClusterRecord record, Inspection storage) throws IOException {
+        try {
+            List<String> urls = record.ownUrls(storage.members());
+            if (urls == null) {
+                throw refusal("its latest configuration does not include it");
+            }
+            return urls;
+        } catch (Malformed malformed) {
+            throw refusal(malformed.what());
+        }
+    }
+
+    private long force(ClusterRecord record, NewCluster alone) throws IOException {
+        RecoveryPlan plan =
+                new RecoveryPlan(directory.openMemberDisk(), directory.limits(), null, alone);
+        return switch (plan.run(record)) {
+            case Opening.Refused(String reason) -> throw refusal(reason);
+            case Opening.Recovered storage -> {
+                storage.journal().close();
+                storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
+                yield storage.identity().clusterId();
+            }
+        };
+    }
+
+    private IOException refusal(String why) {
+        return new IOException(
+                "cannot force a new cluster from directory " + directory.path() + ": " + why);
+    }
+}

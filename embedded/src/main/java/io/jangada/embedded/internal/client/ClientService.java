@@ -1,0 +1,104 @@
+package io.jangada.embedded.internal.client;
+
+import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.RaftException;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.internal.ClientPortSettings;
+import io.jangada.embedded.internal.host.RetryLoop;
+import io.jangada.embedded.internal.member.RaftExceptions;
+import io.jangada.embedded.internal.member.RunningMember;
+import io.jangada.embedded.internal.remote.ClientRequest;
+import io.jangada.embedded.internal.remote.ClientResponse;
+import io.jangada.embedded.internal.remote.GroupShares;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Malformed;
+import io.jangada.transport.internal.rpc.ClientCallServer;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Passes each request of a client port to its group. The port's event loop calls it. */
+public final class ClientService {
+    private static final int MESSAGE_CHARS_MAX = 1000;
+
+    private final ServedGroups served;
+    private final ClientPortDirectory directory;
+    private final GroupShares shares;
+
+    public ClientService(ServedGroups served, ClientPortSettings port) {
+        this.served = served;
+        this.directory = new ClientPortDirectory(port.address());
+        this.shares = new GroupShares(ClientCallServer.bytesForCalls(port.budgetBytes()));
+    }
+
+    public CompletableFuture<Bytes> handle(Bytes bytes) {
+        ClientRequest request;
+        try {
+            request = ClientRequest.decode(bytes);
+        } catch (Malformed malformed) {
+            return CompletableFuture.completedFuture(
+                    new ClientResponse.Failure(
+                                    FailureReason.INVALID,
+                                    "the request is malformed: " + malformed.what(),
+                                    false)
+                            .encode());
+        }
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(this::route)
+                .exceptionally(thrown -> failure(request, RetryLoop.unwrap(thrown)))
+                .thenApply(ClientResponse::encode);
+    }
+
+    private CompletableFuture<ClientResponse> route(ClientRequest request) {
+        GroupLookup groups = null;
+        RaftNode<?> member;
+        try {
+            served.requireCluster(request.cluster());
+            groups = served.groups();
+            member = groups.member(request.group());
+            String stopped = RunningMember.of(member).stopReason();
+            if (stopped != null) {
+                throw RaftExceptions.of(FailureReason.STOPPED, stopped);
+            }
+        } catch (RaftException absent) {
+            return groups != null && request.kind() == ClientRequest.Kind.LOCATE
+                    ? directory.referToPeers(groups, absent)
+                    : CompletableFuture.completedFuture(
+                            new ClientResponse.Elsewhere(
+                                    absent.reason(),
+                                    String.valueOf(absent.getMessage()),
+                                    List.of()));
+        }
+        long bytes = (long) ClientCallServer.CALL_BYTES + request.payload().size();
+        if (!shares.tryAcquire(request.group(), bytes)) {
+            throw RaftExceptions.of(
+                    FailureReason.BUSY,
+                    "the pending requests fill this group's share of the client port");
+        }
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(admitted -> execute(member, admitted))
+                .whenComplete((response, failure) -> shares.release(request.group(), bytes));
+    }
+
+    private CompletableFuture<ClientResponse> execute(RaftNode<?> member, ClientRequest request) {
+        return switch (request.kind()) {
+            case LOCATE -> directory.locate(member);
+            case OPEN_SESSION -> RunningMember.of(member).clientRequests().openSession();
+            case CLOSE_SESSION -> RunningMember.of(member).clientRequests().closeSession(request);
+            case PROPOSE -> RunningMember.of(member).clientRequests().propose(request);
+            case QUERY -> RunningMember.of(member).clientRequests().query(request);
+        };
+    }
+
+    private static ClientResponse failure(ClientRequest request, Throwable thrown) {
+        if (thrown instanceof RaftException known) {
+            return new ClientResponse.Failure(
+                    known.reason(), String.valueOf(known.getMessage()), known.mayHaveTakenEffect());
+        }
+        String message = "the request has failed on the member: " + thrown;
+        return new ClientResponse.Failure(
+                FailureReason.INVALID,
+                message.substring(0, Math.min(message.length(), MESSAGE_CHARS_MAX)),
+                request.kind() == ClientRequest.Kind.PROPOSE);
+    }
+}

@@ -1,0 +1,112 @@
+package io.jangada.embedded.internal.client;
+
+import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.RaftHost;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.internal.member.Memberships;
+import io.jangada.embedded.internal.member.RaftExceptions;
+import io.jangada.embedded.internal.remote.ClientRequest;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** The members of one process, as clients and administrators find them. Thread-safe. */
+public interface GroupLookup {
+    /** Returns the ids of all groups in ascending order, also of those that are not running. */
+    Collection<Long> groups();
+
+    /**
+     * Returns a group's member, without blocking.
+     *
+     * @throws RaftException with {@code INVALID} for an unknown group, and {@code STOPPED} for one
+     *     that is not running
+     */
+    RaftNode<?> member(long group);
+
+    /** Returns a number that changes after a group has started or ended, or has new members. */
+    long membershipVersion();
+
+    /**
+     * Returns the {@code host:port} at which the peers know this process, or null if they do not.
+     */
+    @Nullable String peerAddress();
+
+    /** Returns the host that runs the groups, or null for a plain member. */
+    @Nullable RaftHost<?> host();
+
+    /** A plain member, which is the only group of its process and has no group id. */
+    record OfNode(RaftNode<?> node) implements GroupLookup {
+        @Override
+        public Collection<Long> groups() {
+            return List.of(ClientRequest.NO_GROUP);
+        }
+
+        @Override
+        public RaftNode<?> member(long group) {
+            if (group != ClientRequest.NO_GROUP) {
+                throw RaftExceptions.of(
+                        FailureReason.INVALID,
+                        "group %d is unknown: this is a single RaftNode, so name no group"
+                                .formatted(group));
+            }
+            return node;
+        }
+
+        @Override
+        public long membershipVersion() {
+            return node.membership().hashCode();
+        }
+
+        @Override
+        public @Nullable String peerAddress() {
+            return Memberships.of(node.node().members()).addresses().get(node.id());
+        }
+
+        @Override
+        public @Nullable RaftHost<?> host() {
+            return null;
+        }
+    }
+
+    /** The groups of a host. */
+    record OfHost(RaftHost<?> host, LongSupplier changes) implements GroupLookup {
+        @Override
+        public Collection<Long> groups() {
+            return host.groups();
+        }
+
+        @Override
+        public long membershipVersion() {
+            return changes.getAsLong();
+        }
+
+        @Override
+        public RaftNode<?> member(long group) {
+            if (group < 0) {
+                throw RaftExceptions.of(
+                        FailureReason.INVALID,
+                        "this is a RaftHost, so name a group (on the command line, with --group)");
+            }
+            try {
+                return host.group(group);
+            } catch (IllegalArgumentException unknown) {
+                throw RaftExceptions.of(
+                        FailureReason.INVALID,
+                        String.valueOf(unknown.getMessage()),
+                        false,
+                        unknown);
+            } catch (IllegalStateException failed) {
+                throw RaftExceptions.of(
+                        FailureReason.STOPPED, String.valueOf(failed.getMessage()), false, failed);
+            }
+        }
+
+        @Override
+        public String peerAddress() {
+            return host.address();
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.jangada.embedded.internal.client;
+
+import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.internal.member.RaftExceptions;
+import io.jangada.embedded.internal.remote.ClientRequest;
+import io.jangada.embedded.internal.remote.ClientResponse;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Finds a member of a group that knows the leader. It asks the group's last members and the seeds
+ * at once, follows their referrals, and at last tries every port that the client has ever used. The
+ * client's event loop owns it.
+ */
+final class GroupSearch {
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
+    private static final int REPORTED_PORTS_MAX = 5;
+
+    private final RemoteCluster cluster;
+    private final ClientRequest request;
+    private final CompletableFuture<ClientResponse.Route> result = new CompletableFuture<>();
+    private final Set<String> asked = new HashSet<>();
+    private final List<String> errors = new ArrayList<>();
+    private FailureReason reason = FailureReason.INVALID;
+    private int unanswered;
+    private boolean askedAllKnown;
+
+    private GroupSearch(RemoteCluster cluster, long group) {
+        this.cluster = cluster;
+        this.request = ClientRequest.of(ClientRequest.Kind.LOCATE, cluster.name, group);
+    }
+
+    /** Fails with {@code INVALID} only if every port that could have the group has denied it. */
+    static CompletableFuture<ClientResponse.Route> run(
+            RemoteCluster cluster, long group, List<String> lastMembers) {
+        GroupSearch search = new GroupSearch(cluster, group);
+        search.ask(Stream.concat(lastMembers.stream(), cluster.seeds.stream()).toList());
+        return search.result;
+    }
+
+    private void ask(List<String> ports) {
+        for (String port : ports) {
+            if (asked.size() < RemoteCluster.PORTS_MAX && asked.add(port)) {
+                unanswered++;
+                var unused =
+                        cluster.call(port, request, CALL_TIMEOUT)
+                                .thenAcceptAsync(
+                                        response -> onResponse(port, response),
+                                        cluster.channels.loop());
+            }
+        }
+    }
+
+    private void onResponse(String port, ClientResponse response) {
+        if (result.isDone()) {
+            return;
+        }
+        switch (response) {
+            case ClientResponse.Route(long view, var members) -> {
+                // The client may reach the member only at the address that it has just used.
+                result.complete(
+                        new ClientResponse.Route(
+                                view,
+                                Stream.concat(members.stream(), Stream.of(port))
+                                        .distinct()
+                                        .toList()));
+                return;
+            }
+            case ClientResponse.Elsewhere(var why, var message, var others) -> {
+                addError(why, message);
+                ask(others);
+            }
+            case ClientResponse.Failure failure -> {
+                // A silent port that no member names any more is probably gone for good.
+                if (!askedAllKnown || failure.reason() == FailureReason.BUSY) {
+                    addError(failure.reason(), failure.message());
+                }
+            }
+            case ClientResponse.Success ignored ->
+                    addError(FailureReason.INVALID, port + ": the response names no members");
+        }
+        if (--unanswered == 0 && !askedAllKnown) {
+            askedAllKnown = true;
+            ask(cluster.knownPorts());
+        }
+        if (unanswered == 0) {
+            result.completeExceptionally(
+                    RaftExceptions.of(
+                            reason,
+                            String.join(
+                                    "; ",
+                                    errors.subList(
+                                            0, Math.min(errors.size(), REPORTED_PORTS_MAX)))));
+        }
+    }
+
+    private void addError(FailureReason why, String message) {
+        if (why == FailureReason.INVALID) {
+            errors.add(message);
+        } else {
+            reason = FailureReason.NO_LEADER;
+            errors.addFirst(message);
+        }
+    }
+}

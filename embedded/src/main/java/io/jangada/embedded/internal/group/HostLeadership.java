@@ -1,0 +1,84 @@
+package io.jangada.embedded.internal.group;
+
+import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.internal.host.RetryLoop;
+import io.jangada.embedded.internal.member.RaftExceptions;
+import io.jangada.embedded.internal.member.RequestGate;
+import io.jangada.embedded.internal.member.RunningMember;
+import io.jangada.node.Node;
+import io.jangada.node.internal.protocol.placement.LeaderPreference;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Standing;
+
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Spreads the leaders of the groups over their hosts, and takes them off a host that drains.
+ * Thread-safe.
+ */
+public final class HostLeadership {
+    private volatile boolean draining;
+
+    boolean isDraining() {
+        return draining;
+    }
+
+    void beginDrain() {
+        draining = true;
+    }
+
+    LeaderPreference preferenceOf(long group) {
+        return new LeaderPreference() {
+            @Override
+            public int applyAsInt(ServerId member) {
+                return priority(group, member.value());
+            }
+
+            @Override
+            public boolean declinesLeadership() {
+                return draining;
+            }
+        };
+    }
+
+    /** Rendezvous hashing. All hosts must agree on it, so no release may change it. */
+    public static int priority(long group, long member) {
+        return (int) (mix(mix(group) + member) >>> 33);
+    }
+
+    /** The finalizer of SplitMix64. */
+    private static long mix(long value) {
+        long bits = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
+        bits = (bits ^ (bits >>> 27)) * 0x94d049bb133111ebL;
+        return bits ^ (bits >>> 31);
+    }
+
+    static boolean canHandOver(RaftNode<?> replica) {
+        Node<?> node = replica.node();
+        return !RunningMember.of(replica).hasFailed()
+                && node.status().role() == Standing.LEADER
+                && node.members().voters().size() > 1;
+    }
+
+    /** Repeats a transfer until the replica does not lead, for at most four request timeouts. */
+    static CompletableFuture<Boolean> handOver(long group, RaftNode<?> replica, RequestGate gate) {
+        return RetryLoop.run(
+                RunningMember.of(replica).requestTimeout().multipliedBy(4),
+                gate,
+                loop -> {
+                    if (!canHandOver(replica) || RunningMember.of(replica).stopReason() != null) {
+                        return CompletableFuture.completedFuture(true);
+                    }
+                    return replica.node()
+                            .transferLeadership(null)
+                            .thenApply(outcome -> {
+                                throw RaftExceptions.of(
+                                        FailureReason.TIMED_OUT,
+                                        "no other voter of group %d has taken over the leadership: %s"
+                                                .formatted(group, outcome),
+                                        true);
+                            });
+                });
+    }
+}

@@ -1,0 +1,423 @@
+package io.jangada.embedded.internal.group;
+
+import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.Membership;
+import io.jangada.embedded.RaftException;
+import io.jangada.embedded.RaftListener;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.internal.group.HostRequest.Response;
+import io.jangada.embedded.internal.member.Memberships;
+import io.jangada.embedded.internal.member.RaftExceptions;
+import io.jangada.embedded.internal.member.RequestGate;
+import io.jangada.embedded.internal.member.RunningMember;
+import io.jangada.node.Reason;
+import io.jangada.transport.Addresses;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Opens, closes and deletes the replicas of one host as its catalog says. Thread-safe; a method
+ * that blocks runs only as a {@linkplain #submit step} of its group.
+ */
+public final class HostedReplicas<R> {
+    private static final Duration START_PATIENCE = Duration.ofSeconds(30);
+
+    private final HostStorage storage;
+    private final GroupCatalog catalog;
+    private final ReplicaOpener<R> opener;
+    private final GroupTasks tasks;
+    private final RequestGate gate;
+    private final ReplicaReadmissions readmissions;
+
+    /** A member that has stopped stays here, and tells its callers why. */
+    private final Map<Long, RaftNode<R>> nodes = new ConcurrentHashMap<>();
+
+    /** Why a replica has no member. */
+    private final Map<Long, String> failures = new ConcurrentHashMap<>();
+
+    /** The directories that a member or a state machine may still use. */
+    private final Map<Long, ReplicaDirectory> inUse = new ConcurrentHashMap<>();
+
+    private final AtomicLong changes = new AtomicLong();
+
+    HostedReplicas(
+            HostStorage storage,
+            ReplicaOpener<R> opener,
+            GroupTasks tasks,
+            RequestGate gate,
+            ReplicaReadmissions readmissions) {
+        this.storage = storage;
+        this.catalog = storage.catalog();
+        this.opener = opener;
+        this.tasks = tasks;
+        this.gate = gate;
+        this.readmissions = readmissions;
+    }
+
+    /** Runs {@code onQueued} once every later step would wait for its group to be open. */
+    void openAll(Runnable onQueued) {
+        List<CompletableFuture<?>> opened = new ArrayList<>();
+        // All hosts take the same order, so that a group's replicas start at about the same time.
+        for (CatalogEntry entry :
+                catalog.replicas().stream()
+                        .sorted(Comparator.comparingLong(CatalogEntry::group))
+                        .toList()) {
+            long group = entry.group();
+            if (entry.isLive()) {
+                failures.put(group, "its factory or its recovery has not returned yet");
+                opened.add(submit(group, () -> open(group)));
+            } else {
+                failures.put(group, whyNotLive(entry));
+                opener.log(group).log(Level.WARNING, whyNotLive(entry));
+            }
+        }
+        onQueued.run();
+        GroupTasks.awaitWhileProgressing(gate.environment(), opened, START_PATIENCE);
+    }
+
+    private static String whyNotLive(CatalogEntry entry) {
+        if (!entry.hasReplica()) {
+            return "this host has no replica of it";
+        }
+        return entry.hasRecord()
+                ? "its creation, move or restore is unfinished; repeat that call"
+                : "its catalog entry is damaged; replace the replica with addReplica";
+    }
+
+    public void requireLive(long group) {
+        CatalogEntry entry = catalog.get(group);
+        if (!entry.isLive()) {
+            throw GroupCoordinator.invalid(group, "cannot be opened: " + whyNotLive(entry));
+        }
+    }
+
+    public <T> CompletableFuture<T> submit(long group, Callable<T> step) {
+        if (tasks.isFull()) {
+            return CompletableFuture.failedFuture(RaftExceptions.of(Reason.BUSY));
+        }
+        return tasks.submit(
+                group,
+                () -> {
+                    requireHostOpen();
+                    return step.call();
+                });
+    }
+
+    private void requireHostOpen() {
+        RaftException stopped = gate.stopped();
+        if (stopped != null) {
+            throw stopped;
+        }
+    }
+
+    /** Carries out the part of a request that changes this host. */
+    Response execute(HostRequest.Step step, CatalogEntry entry) throws IOException {
+        long group = entry.group();
+        switch (step) {
+            case DESCRIBE, AWAIT_READY, READMIT, MOVE -> {}
+            case CHECK -> check(entry);
+            case RESERVE -> {
+                check(entry);
+                deleteUnlisted(group);
+                catalog.reserve(entry);
+            }
+            case START -> {
+                catalog.requireReserved(entry);
+                open(group);
+            }
+
+            case REMOVE -> {
+                catalog.remove(entry);
+                deleteUnlisted(group);
+            }
+            case DELETE -> {
+                delete(entry);
+                deleteUnlisted(group);
+            }
+        }
+        Response response = new Response(inspect(group), isRunning(group), codecName(step, entry));
+        // A replica that closes with its host must not be taken for a failed one.
+        requireHostOpen();
+        return response;
+    }
+
+    /** A check asks the factory, unless a machine is open or the replica will have no peer. */
+    private String codecName(HostRequest.Step step, CatalogEntry wanted) throws IOException {
+        long group = wanted.group();
+        boolean hasPeers = wanted.record().isJoined() || wanted.hosts().size() > 1;
+        if (step == HostRequest.Step.CHECK && hasPeers && whenReleased(group).isDone()) {
+            return opener.probeCodec(wanted, storage.directory().probe(group));
+        }
+        RaftNode<R> node = nodes.get(group);
+        return node == null ? "" : RunningMember.of(node).codecName();
+    }
+
+    private void check(CatalogEntry wanted) throws IOException {
+        if (wanted.record().isJoined() && opener.leadership().isDraining()) {
+            throw GroupCoordinator.invalid(wanted.group(), "cannot move to a host that is drained");
+        }
+        catalog.check(wanted);
+    }
+
+    private void delete(CatalogEntry seen) throws IOException {
+        CatalogEntry own = inspect(seen.group());
+        if (!own.hasRecord()) {
+            catalog.delete(seen);
+        } else if (own.isOf(seen.record().clusterId())) {
+            if (own.isLive()) {
+                catalog.markLive(own.group(), own.record());
+            }
+            catalog.delete(own);
+        }
+    }
+
+    /** Like {@link #describe}, but a closed replica's files decide its cluster id. */
+    private CatalogEntry inspect(long group) {
+        CatalogEntry entry = describe(group);
+        return entry.isLive() && whenReleased(group).isDone()
+                ? entry.withClusterId(new ReplicaDirectory(storage, group).readClusterId())
+                : entry;
+    }
+
+    private void storeHosts(long group) {
+        try {
+            catalog.setHosts(group, describe(group).hosts());
+        } catch (IOException failure) {
+            opener.log(group).log(Level.WARNING, "cannot record its hosts", failure);
+        }
+    }
+
+    private CatalogEntry describe(long group) {
+        RaftNode<R> node = nodes.get(group);
+        Addresses members =
+                node == null ? Addresses.NONE : Memberships.addressesOf(node.node().members());
+        CatalogEntry entry = catalog.get(group);
+        return members.urls().isEmpty() ? entry : entry.withMembers(members);
+    }
+
+    private boolean isRunning(long group) {
+        RaftNode<R> node = nodes.get(group);
+        return node != null && RunningMember.of(node).stopReason() == null;
+    }
+
+    /** Starts a replica, unless it is running. */
+    public RaftNode<R> open(long group) {
+        if (isRunning(group)) {
+            return require(group);
+        }
+        try {
+            RaftNode<R> node =
+                    opener.start(catalog.get(group), acquire(group), new Reviewer(group));
+            readmissions.onOpened(group, node);
+            nodes.put(group, node);
+            changes.incrementAndGet();
+            failures.remove(group);
+            return node;
+        } catch (Throwable failure) { // An error in one group's code must stop no other.
+            String reason =
+                    failure.getClass() == IOException.class
+                            ? String.valueOf(failure.getMessage())
+                            : failure.toString();
+            failures.put(group, reason);
+            nodes.remove(group);
+            opener.log(group).log(Level.ERROR, "cannot be opened: " + reason, failure);
+            throw RaftExceptions.of(
+                    FailureReason.STOPPED,
+                    "group " + group + " cannot be opened: " + reason,
+                    false,
+                    failure);
+        }
+    }
+
+    /** Closes the replica, and returns its directory, which the caller closes. */
+    ReplicaDirectory acquire(long group) throws IOException {
+        stop(group, "was closed");
+        ReplicaDirectory directory = new ReplicaDirectory(storage, group);
+        inUse.put(group, directory);
+        return directory;
+    }
+
+    private void stop(long group, String why) throws IOException {
+        RaftNode<R> node = nodes.get(group);
+        if (node != null) {
+            RunningMember.of(node).refuseRequests("group " + group + " " + why);
+            changes.incrementAndGet();
+            node.close();
+            storeHosts(group);
+        }
+        if (!whenReleased(group).isDone()) {
+            throw new IOException("the state machine of group " + group + " has not returned yet");
+        }
+        inUse.remove(group);
+    }
+
+    private CompletableFuture<Void> whenReleased(long group) {
+        ReplicaDirectory directory = inUse.get(group);
+        return directory == null ? CompletableFuture.allOf() : directory.whenReleased();
+    }
+
+    /** Deletes what is left of a replica that the catalog does not list. */
+    private void deleteUnlisted(long group) throws IOException {
+        if (!catalog.get(group).hasReplica()) {
+            try {
+                stop(group, "was deleted from this host");
+                storage.deleteFiles(group);
+            } finally {
+                nodes.remove(group);
+                failures.remove(group);
+            }
+        }
+    }
+
+    /** A failed member is closed, because the peers of a quiet group notice only that. */
+    private boolean review(long group) throws IOException {
+        RaftNode<R> node = nodes.get(group);
+        if (node == null) {
+            return false;
+        }
+        storeHosts(group);
+        if (RunningMember.of(node).isRemoved()) {
+            catalog.remove(describe(group));
+            deleteUnlisted(group);
+        } else if (RunningMember.of(node).hasFailed()) {
+            stop(group, "has failed");
+        } else if (opener.leadership().isDraining()) {
+            var unused = HostLeadership.handOver(group, node, gate);
+        }
+        return true;
+    }
+
+    /** An event may be that of an earlier member, so it only prompts a look at the current one. */
+    private final class Reviewer implements RaftListener {
+        private final long group;
+
+        Reviewer(long group) {
+            this.group = group;
+        }
+
+        @Override
+        public void onLeading(long term) {
+            if (opener.leadership().isDraining()) {
+                prompt();
+            }
+        }
+
+        @Override
+        public void onMembershipChanged(Membership membership) {
+            prompt();
+        }
+
+        @Override
+        public void onRemoved() {
+            prompt();
+        }
+
+        @Override
+        public void onFailed(String reason, @Nullable Throwable cause) {
+            prompt();
+        }
+
+        private void prompt() {
+            changes.incrementAndGet();
+            var unused =
+                    tasks.submit(group, () -> gate.stopped() == null && review(group))
+                            .exceptionally(failure -> {
+                                opener.log(group).log(
+                                        Level.WARNING, "cannot be closed or deleted", failure);
+                                return false;
+                            });
+        }
+    }
+
+    /** Grows after a replica has started or stopped, or has learned of new members. */
+    public long changes() {
+        return changes.get();
+    }
+
+    public Map<Long, RaftNode<R>> nodes() {
+        return Collections.unmodifiableMap(nodes);
+    }
+
+    public RaftNode<R> require(long group) {
+        RaftNode<R> node = nodes.get(group);
+        if (node != null) {
+            return node;
+        }
+        String where = " host " + opener.settings().address();
+        String failure = failures.get(group);
+        if (failure != null) {
+            throw new IllegalStateException(
+                    "group " + group + " is not open on" + where + ": " + failure);
+        }
+        throw new IllegalArgumentException(
+                "group "
+                        + group
+                        + (catalog.hasTombstone(group)
+                                ? " was deleted or moved from"
+                                : " is unknown to")
+                        + where);
+    }
+
+    public SortedSet<Long> groups() {
+        SortedSet<Long> all = new TreeSet<>(failures.keySet());
+        all.addAll(nodes.keySet());
+        return all;
+    }
+
+    public SortedMap<Long, String> failedGroups() {
+        SortedMap<Long, String> all = new TreeMap<>(failures);
+        nodes.forEach((group, node) -> {
+            String reason = RunningMember.of(node).stopReason();
+            if (reason != null
+                    && !RunningMember.of(node).isRemoved()
+                    && !catalog.hasTombstone(group)) {
+                all.put(group, reason);
+            }
+        });
+        return all;
+    }
+
+    /**
+     * Call it once the gate refuses requests. Each future completes when its group's files are
+     * free.
+     */
+    SortedMap<Long, CompletableFuture<Void>> closeAll() {
+        Set<Long> groups = new TreeSet<>(tasks.busyGroups());
+        groups.addAll(inUse.keySet());
+        SortedMap<Long, CompletableFuture<Void>> closed = new TreeMap<>();
+        for (long group : groups) {
+            closed.put(
+                    group,
+                    tasks.submit(group, () -> closeWithHost(group))
+                            .thenCompose(this::whenReleased));
+        }
+        return closed;
+    }
+
+    private long closeWithHost(long group) {
+        try {
+            stop(group, "was closed");
+        } catch (IOException | RuntimeException failure) {
+            opener.log(group).log(Level.WARNING, "did not close cleanly", failure);
+        }
+        return group;
+    }
+}

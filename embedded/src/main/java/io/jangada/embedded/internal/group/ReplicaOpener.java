@@ -1,0 +1,141 @@
+package io.jangada.embedded.internal.group;
+
+import io.jangada.embedded.RaftHost;
+import io.jangada.embedded.RaftListener;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.RaftNodeBuilder;
+import io.jangada.embedded.ReplicaFactory;
+import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.CallbackExecutor;
+import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.member.FacadeAccess;
+import io.jangada.embedded.internal.member.MemberSettings;
+import io.jangada.embedded.internal.member.ProposalSubmitter;
+import io.jangada.embedded.internal.member.ReplicaBuilder;
+import io.jangada.node.StateMachine;
+import io.jangada.transport.PeerTls;
+import io.jangada.transport.internal.mux.SharedSockets;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Path;
+
+/**
+ * Builds a replica from the application's factory and the parts that its host shares. Its methods
+ * block.
+ */
+record ReplicaOpener<R>(
+        HostSettings settings,
+        ReplicaFactory<R> factory,
+        HostEnvironment environment,
+        SharedSockets sockets,
+        CallbackExecutor callbacks,
+        HostLeadership leadership,
+        GroupLogs logs) {
+    private static final System.Logger LOG = System.getLogger(RaftHost.class.getName());
+
+    System.Logger log(long group) {
+        return logs.of(group, LOG);
+    }
+
+    /** Closes {@code directory} if it throws, but not before the state machine has returned. */
+    RaftNode<R> start(CatalogEntry entry, ReplicaDirectory directory, RaftListener listener)
+            throws IOException {
+        long group = entry.group();
+        ReplicaBuilder<R> builder;
+        MemberSettings member;
+        try {
+            directory.clearIfNew();
+            long memberId = entry.record().memberId().value();
+            builder = ReplicaBuilder.of(newBuilder(group, memberId, directory).listener(listener));
+            member = builder.settings();
+        } catch (Throwable failure) {
+            directory.close();
+            throw failure;
+        }
+        Thread.interrupted(); // The factory may have set the flag of the host's thread.
+        HostEnvironment own =
+                new HostEnvironment(
+                        new GroupScheduler(environment.clock(), group, logs),
+                        environment.timer(),
+                        () -> sockets.forGroup(group));
+        return builder.start(
+                member,
+                own,
+                openMachine ->
+                        new ReplicaBootstrap(
+                                settings, entry.record(), directory, log(group), openMachine));
+    }
+
+    /**
+     * Returns a builder with the host's settings, whose machine is closed with {@code directory}.
+     */
+    RaftNodeBuilder<R> newBuilder(long group, long memberId, ReplicaDirectory directory)
+            throws IOException {
+        RaftNodeBuilder<R> builder =
+                Arguments.requireNonNull(
+                        "the factory's result",
+                        factory.create(
+                                FacadeAccess.get()
+                                        .newGroupReplica(
+                                                group, memberId, directory.machineDirectory())));
+        ReplicaBuilder<R> replica = ReplicaBuilder.of(builder);
+        replica.claim(config ->
+                settings.limits().fit(config.withPriority(leadership.preferenceOf(group))));
+        if (replica.machine() instanceof AutoCloseable machine) {
+            directory.onClose(() -> close(group, machine));
+        }
+        replica.requireOnlyGroupSettings();
+        builder.cluster(settings.nameOf(group))
+                .directory(directory.path())
+                .self(memberId)
+                .electionTimeout(settings.electionTimeout())
+                .executor(callbacks);
+        replica.setClientPort(settings.clientPort());
+        PeerTls tls = settings.tls();
+        if (tls != null) {
+            return builder.tls(tls);
+        }
+        return settings.urls().plaintextAllowed() ? builder.plaintext() : builder;
+    }
+
+    /**
+     * Returns the codec name of a state machine that is discarded at once. It is empty if the
+     * factory fails, which the replica's start reports.
+     */
+    String probeCodec(CatalogEntry wanted, Path scratch) throws IOException {
+        long group = wanted.group();
+        StateMachine<R> machine = null;
+        try {
+            ReplicaBuilder<R> builder =
+                    ReplicaBuilder.of(
+                            factory.create(
+                                    FacadeAccess.get()
+                                            .newGroupReplica(
+                                                    group,
+                                                    wanted.record().memberId().value(),
+                                                    scratch)));
+            builder.claim(config -> config); // Throws if another replica uses the builder.
+            machine = builder.machine();
+            return ProposalSubmitter.codecNameOf(machine);
+        } catch (Throwable failure) {
+            log(group).log(Level.DEBUG, "cannot find out its codec", failure);
+            return "";
+        } finally {
+            if (machine instanceof AutoCloseable closeable) {
+                close(group, closeable);
+            }
+            Thread.interrupted(); // The factory may have set the flag of the host's thread.
+            LibraryDirectory.deleteTree(scratch);
+        }
+    }
+
+    private void close(long group, AutoCloseable machine) {
+        try {
+            machine.close();
+        } catch (Exception failure) {
+            log(group).log(Level.WARNING, "closing the state machine failed", failure);
+        }
+    }
+}

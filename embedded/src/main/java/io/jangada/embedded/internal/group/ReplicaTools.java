@@ -1,0 +1,106 @@
+package io.jangada.embedded.internal.group;
+
+import io.jangada.embedded.BackupInfo;
+import io.jangada.embedded.DirectoryReport;
+import io.jangada.embedded.RaftException;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.RaftNodeBuilder;
+import io.jangada.embedded.internal.PeerUrls;
+import io.jangada.embedded.internal.admin.LibraryRestore;
+import io.jangada.embedded.internal.admin.LibraryVerifier;
+import io.jangada.embedded.internal.admin.QuorumRecovery;
+import io.jangada.embedded.internal.admin.RestoreSettings;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.member.BlockingCall;
+import io.jangada.embedded.internal.member.MemberSettings;
+import io.jangada.embedded.internal.member.ReplicaBuilder;
+import io.jangada.embedded.internal.member.RunningMember;
+import io.jangada.transport.Addresses;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Function;
+
+/**
+ * Applies the tools for a stopped member to one replica, while its host keeps running. Each method
+ * is a step of that group.
+ */
+public record ReplicaTools<R>(
+        HostStorage storage, ReplicaOpener<R> opener, HostedReplicas<R> replicas) {
+    public DirectoryReport verify(long group) throws IOException {
+        return whileClosed(
+                group,
+                "the verification",
+                directory -> call -> new LibraryVerifier(directory, null, call).report());
+    }
+
+    public String forceNewGroup(long group, String clusterId, long memberId) throws IOException {
+        long next =
+                this.<Long>whileClosed(
+                        group,
+                        "forcing a new group",
+                        directory ->
+                                new QuorumRecovery(directory, clusterId, memberId)
+                                        ::forceNewCluster);
+        replicas.open(group);
+        return Long.toHexString(next);
+    }
+
+    /** Reopens a replica that was running. */
+    private <T> T whileClosed(
+            long group, String name, Function<ReplicaDirectory, BlockingCall.Body<T>> tool)
+            throws IOException {
+        replicas.requireLive(group);
+        RaftNode<R> node = replicas.nodes().get(group);
+        boolean running = node != null && RunningMember.of(node).stopReason() == null;
+        if (node != null) {
+            node.close();
+        }
+        try (ReplicaDirectory directory = replicas.acquire(group)) {
+            return BlockingCall.run(name, BlockingCall.DEFAULT_TIMEOUT, tool.apply(directory));
+        } finally {
+            if (running) {
+                reopen(group);
+            }
+        }
+    }
+
+    private void reopen(long group) {
+        try {
+            replicas.open(group);
+        } catch (RaftException ignored) {
+            // It is logged and among the failed groups. The caller needs the tool's result all the
+            // more.
+        }
+    }
+
+    public BackupInfo restore(long group, Addresses founders, Path file, RestoreSettings options)
+            throws IOException {
+        storage.catalog().checkRestorable(group);
+        LibraryRestore.Plan plan;
+        try (ReplicaDirectory trial = replicas.acquire(group)) {
+            long self = ReplicaMove.memberAt(founders, opener.settings().url());
+            RaftNodeBuilder<R> builder = opener.newBuilder(group, self, trial);
+            founders.urls()
+                    .forEach((id, urls) ->
+                            builder.member(id.value(), PeerUrls.toAddress(urls.getFirst())));
+            ReplicaBuilder<R> replica = ReplicaBuilder.of(builder);
+            MemberSettings member = replica.settings();
+            LibraryRestore restore = new LibraryRestore(member, file, options);
+            plan =
+                    BlockingCall.run(
+                            "the restore",
+                            member.stateMachineTimeout(),
+                            call -> restore.plan(replica.machine(), call));
+        }
+        ClusterRecord record = plan.restorer().record();
+        try (ReplicaDirectory directory = replicas.acquire(group)) {
+            storage.deleteFiles(group);
+            storage.catalog().reserveRestored(group, record);
+            plan.restorer().writeStorage(directory, plan.state());
+            directory.markLive(record);
+        }
+        replicas.open(group);
+        return plan.backup();
+    }
+}

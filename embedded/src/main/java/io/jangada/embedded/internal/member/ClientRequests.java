@@ -1,0 +1,183 @@
+package io.jangada.embedded.internal.member;
+
+import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.RaftException;
+import io.jangada.embedded.RaftOutcome;
+import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.remote.ClientRequest;
+import io.jangada.embedded.internal.remote.ClientResponse;
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.Node;
+import io.jangada.node.RaftCodec;
+import io.jangada.node.ReadMode;
+import io.jangada.node.StateMachine;
+import io.jangada.node.TypedStateMachine;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
+import io.jangada.transport.internal.rpc.ChunkedMessage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Runs the requests of remote clients on one member. They bypass the application's executor, so
+ * that a response is encoded and counted before the apply thread makes the next. Thread-safe.
+ */
+public record ClientRequests<R>(
+        Node<R> node,
+        StateMachine<R> machine,
+        Map<String, ClientRequests.QueryHandler<?, ?>> queries) {
+    /** Well above the longest time for which a client retries a command. */
+    public static final Duration SESSION_IDLE_TIMEOUT = Duration.ofHours(1);
+
+    public record QueryHandler<Q, A>(
+            RaftCodec<Q> argument,
+            RaftCodec<A> answer,
+            Function<? super Q, ? extends A> function) {}
+
+    /**
+     * Returns a number that is never 0, and that members with the same leader and members share.
+     */
+    public long view() {
+        ServerId leader = node.status().leader();
+        long hash = leader == null ? 0 : leader.value();
+        for (ServerId member : node.members().all()) {
+            hash = hash * 1_000_003 + member.value();
+        }
+        return hash << 1 | 1;
+    }
+
+    private ClientResponse success(Bytes payload) {
+        return new ClientResponse.Success(view(), 0, false, false, payload);
+    }
+
+    public CompletableFuture<ClientResponse> openSession() {
+        requireResultCodec();
+        if (node.clusterVersion() == ClusterVersion.INITIAL) {
+            throw RaftExceptions.of(
+                    FailureReason.BEHIND,
+                    "a client's commands need cluster version 2, which a new cluster reaches once"
+                            + " all its members have started");
+        }
+        return node.openSession(SESSION_IDLE_TIMEOUT)
+                .thenApply(
+                        outcome -> success(Bytes.utf8(NodeOutcomes.sessionOf(outcome).toString())));
+    }
+
+    public CompletableFuture<ClientResponse> closeSession(ClientRequest request) {
+        requireResultCodec();
+        return node.closeSession(Objects.requireNonNull(request.id()).session())
+                .thenAccept(NodeOutcomes::requireClosed)
+                .thenApply(closed -> success(Bytes.EMPTY));
+    }
+
+    /**
+     * Without a command codec, nothing would keep a client's wrong bytes from stopping every
+     * member.
+     */
+    private RaftCodec<R> requireResultCodec() {
+        if (machine instanceof TypedStateMachine
+                && machine.resultCodec() instanceof RaftCodec<R> codec) {
+            return codec;
+        }
+        throw RaftExceptions.of(
+                FailureReason.UNSUPPORTED,
+                "a client's commands need a TypedStateMachine whose resultCodec() is a RaftCodec");
+    }
+
+    public CompletableFuture<ClientResponse> propose(ClientRequest request) {
+        RaftCodec<R> results = requireResultCodec();
+        requireCodec(
+                "commands",
+                ((TypedStateMachine<?, R>) machine).commandCodec(),
+                request.payloadCodec());
+        requireCodec("results", results, request.resultCodec());
+        try {
+            return node.propose(Objects.requireNonNull(request.id()), request.payload())
+                    .thenApply(outcome ->
+                            applied(
+                                    (RaftOutcome.Applied<R>) NodeOutcomes.appliedOrThrow(outcome),
+                                    results));
+        } catch (IllegalArgumentException undecodable) {
+            throw invalid(String.valueOf(undecodable.getMessage()));
+        }
+    }
+
+    private ClientResponse applied(RaftOutcome.Applied<R> outcome, RaftCodec<R> codec) {
+        Bytes result = outcome.hasResult() ? tryEncode(codec, outcome.result()) : null;
+        return new ClientResponse.Success(
+                view(),
+                outcome.index(),
+                outcome.isRepeated(),
+                result == null,
+                result == null ? outcome.summary() : result);
+    }
+
+    private @Nullable Bytes tryEncode(RaftCodec<R> codec, R result) {
+        try {
+            Bytes bytes = codec.encode(result);
+            return bytes.size() <= ChunkedMessage.PAYLOAD_BYTES_MAX ? bytes : null;
+        } catch (IllegalArgumentException unencodable) {
+            return null; // The session table has met and logged the same failure.
+        }
+    }
+
+    public CompletableFuture<ClientResponse> query(ClientRequest request) {
+        QueryHandler<?, ?> handler = queries.get(request.query());
+        if (handler == null) {
+            throw invalid(
+                    "the query %s is unknown; this member's builder has registered %s"
+                            .formatted(
+                                    Arguments.quote(request.query()),
+                                    new TreeSet<>(queries.keySet())));
+        }
+        return answer(handler, request);
+    }
+
+    private <Q, A> CompletableFuture<ClientResponse> answer(
+            QueryHandler<Q, A> handler, ClientRequest request) {
+        requireCodec("this query's arguments", handler.argument(), request.payloadCodec());
+        requireCodec("this query's answers", handler.answer(), request.resultCodec());
+        return node.read(
+                        ReadMode.READ_INDEX,
+                        () ->
+                                handler.answer()
+                                        .encode(
+                                                handler.function()
+                                                        .apply(
+                                                                handler.argument()
+                                                                        .decode(
+                                                                                request
+                                                                                        .payload()))))
+                .thenApply(NodeOutcomes::valueOf)
+                .thenApply(answer -> success(requireSize("the answer", answer)));
+    }
+
+    public static Bytes requireSize(String what, Bytes payload) {
+        if (payload.size() > ChunkedMessage.PAYLOAD_BYTES_MAX) {
+            throw RaftExceptions.of(
+                    FailureReason.TOO_LARGE,
+                    "%s has %d bytes, but a client's limit is %d"
+                            .formatted(what, payload.size(), ChunkedMessage.PAYLOAD_BYTES_MAX));
+        }
+        return payload;
+    }
+
+    private static void requireCodec(String what, RaftCodec<?> own, String clients) {
+        if (!clients.equals(own.name()) && !clients.equals(RaftCodec.ofBytes().name())) {
+            throw invalid(
+                    "the member's codec for %s is \"%s\", but the client's is %s"
+                            .formatted(what, own.name(), Arguments.quote(clients)));
+        }
+    }
+
+    private static RaftException invalid(String message) {
+        return RaftExceptions.of(FailureReason.INVALID, message);
+    }
+}

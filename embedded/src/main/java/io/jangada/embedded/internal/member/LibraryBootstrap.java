@@ -1,0 +1,281 @@
+package io.jangada.embedded.internal.member;
+
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.RaftNodeBuilder;
+import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.LibraryRecords;
+import io.jangada.embedded.internal.PeerUrls;
+import io.jangada.embedded.internal.TlsSource;
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.host.HostApplication;
+import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.RecoveryPlan;
+import io.jangada.embedded.internal.host.SeedClient;
+import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.storage.Opening;
+import io.jangada.raft.Malformed;
+import io.jangada.raft.ServerId;
+import io.jangada.transport.Address;
+import io.jangada.transport.Joining;
+import io.jangada.transport.TransportLimits;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.System.Logger.Level;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/** Holds a {@link RaftNodeBuilder}'s settings against the directory that a {@link Host} opens. */
+public final class LibraryBootstrap implements MemberBootstrap, HostApplication<IOException> {
+    private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
+    private static final SeedClient.Query ANY_CLUSTER =
+            new SeedClient.Query(0, response -> true, Duration.ofSeconds(5));
+
+    private final MemberSettings settings;
+    private final ServerId self;
+    private final LibraryDirectory directory;
+    private final @Nullable Supplier<Position> openMachine;
+    private @Nullable Address listen;
+
+    /**
+     * @param openMachine null unless the state machine is durable
+     */
+    public LibraryBootstrap(MemberSettings settings, @Nullable Supplier<Position> openMachine) {
+        this.settings = settings;
+        this.self = settings.config().self();
+        this.directory = new LibraryDirectory(settings.directory());
+        this.openMachine = openMachine;
+    }
+
+    @Override
+    public Host<IOException> newHost(HostEnvironment environment) {
+        return new Host<>(directory, environment, settings.cluster(), settings.tls());
+    }
+
+    @Override
+    public void open(Host<IOException> host) throws IOException {
+        host.open(this);
+        host.connect(
+                List.of(Objects.requireNonNull(listen)),
+                host.record().initialCluster(),
+                TransportLimits.DEFAULT,
+                host.environment().sockets());
+    }
+
+    @Override
+    public @Nullable ClusterRecord existingRecord() throws IOException {
+        ClusterRecord stored = directory.readRecord();
+        if (stored != null) {
+            checkOwner(stored);
+        } else if (settings.founders().urls().isEmpty() && settings.seeds().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "member or join is required, because directory %s holds no member yet"
+                            .formatted(settings.directory()));
+        }
+        // Only the log knows whether a founder has moved.
+        boolean mayHaveMoved = settings.listenUrl() == null && stored != null && !stored.isJoined();
+        listen = mayHaveMoved ? null : listenAddress(settings.founders().urls().get(self));
+        return stored;
+    }
+
+    @Override
+    public ClusterRecord newRecord(SeedClient seeds) throws IOException {
+        ClusterRecord created = settings.seeds().isEmpty() ? foundOrRejoin(seeds) : join(seeds);
+        checkCertificate(created);
+        return created;
+    }
+
+    @Override
+    public RecoveryPlan planRecovery(ClusterRecord record) throws IOException {
+        return new RecoveryPlan(directory.openMemberDisk(), directory.limits(), openMachine, null);
+    }
+
+    @Override
+    public void checkStorage(ClusterRecord record, Opening.Recovered storage) throws IOException {
+        if (openMachine == null && storage.journal().recoveredFromCheckpoint()) {
+            throw refusal("belongs to a DurableStateMachine, but this state machine is none");
+        }
+        storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
+        checkSameBootstrap(record, storage);
+        if (listen == null) {
+            listen = listenAddress(currentUrls(record, storage));
+        }
+    }
+
+    private ClusterRecord foundOrRejoin(SeedClient seeds) {
+        ClusterRecord founding =
+                LibraryRecords.founding(settings.cluster(), self, settings.founders());
+        List<String> own = settings.founders().urls().getOrDefault(self, List.of());
+        Joining former = seeds.findFormerCluster(founding, own);
+        if (former == null
+                || !hasOwnName(former)
+                || !own.equals(former.addresses().urls().get(self))) {
+            return founding;
+        }
+        boolean followsFromSettings =
+                former.clusterId() == founding.clusterId()
+                        && former.initialCluster().equals(founding.initialCluster());
+        return followsFromSettings
+                ? founding
+                : ClusterRecord.joined(settings.cluster(), self, former);
+    }
+
+    private ClusterRecord join(SeedClient seeds) throws IOException {
+        SeedClient.Result result =
+                seeds.discover(settings.seeds(), ANY_CLUSTER, settings.joinTimeout());
+        if (result instanceof SeedClient.Found(String seed, Joining cluster)) {
+            if (!hasOwnName(cluster)) {
+                String name = Arguments.quote(cluster.initialCluster().split(" ", 2)[0]);
+                throw new IOException(
+                        "join: the member at %s belongs to cluster %s, not \"%s\""
+                                .formatted(PeerUrls.parse(seed), name, settings.cluster()));
+            }
+            return ClusterRecord.joined(settings.cluster(), self, cluster);
+        }
+        if (Thread.currentThread().isInterrupted()) {
+            throw new InterruptedIOException("join: interrupted while waiting for a seed");
+        }
+        Map<Address, String> failures = new LinkedHashMap<>();
+        if (result instanceof SeedClient.NoResponse(var causes)) {
+            causes.forEach((url, cause) -> failures.put(PeerUrls.parse(url), describe(cause)));
+        }
+        throw new IOException(
+                ("join: no seed responded within the joinTimeout of %d ms; check that one is"
+                                + " running, and that both sides agree on TLS: %s")
+                        .formatted(settings.joinTimeout().toMillis(), failures));
+    }
+
+    private boolean hasOwnName(Joining cluster) {
+        return cluster.initialCluster().startsWith(settings.cluster() + " ")
+                && cluster.initialCluster().lines().count() == 1;
+    }
+
+    /** gRPC's own text is often only "io exception". */
+    private static String describe(IOException failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        return Arguments.quote(String.valueOf(root.getMessage()));
+    }
+
+    private void checkOwner(ClusterRecord stored) throws IOException {
+        if (!stored.name().equals(settings.cluster())) {
+            throw refusal(
+                    "belongs to cluster \"%s\", not \"%s\""
+                            .formatted(stored.name(), settings.cluster()));
+        }
+        if (!stored.memberId().equals(self)) {
+            throw refusal(
+                    "belongs to member %d, not %d"
+                            .formatted(stored.memberId().value(), self.value()));
+        }
+        boolean tls = settings.urls().tls();
+        if (stored.addresses().sockets().values().stream()
+                .anyMatch(addresses -> addresses.getFirst().tls() != tls)) {
+            throw refusal(
+                    tls
+                            ? "belongs to a cluster without TLS, but tls is set"
+                            : "belongs to a cluster with TLS, but tls is not set");
+        }
+    }
+
+    /**
+     * The directory's record overrides the builder. While the member has no data, a difference is
+     * probably a corrected mistake, and ignoring it would leave the member unable to connect.
+     */
+    private void checkSameBootstrap(ClusterRecord stored, Opening.Recovered recovered)
+            throws IOException {
+        boolean differs =
+                stored.isJoined()
+                        ? !settings.founders().urls().isEmpty() && !isRejoinedFounder(stored)
+                        : !settings.seeds().isEmpty()
+                                || (!settings.founders().urls().isEmpty()
+                                        && !settings.founders().equals(stored.addresses()));
+        if (differs && recovered.log().last() == 0 && recovered.hardState().currentTerm() == 0) {
+            throw refusal(
+                    ("was created to %s \"%s\", which differs from the settings member and join. It"
+                                    + " holds no data yet, so delete it to use these settings")
+                            .formatted(
+                                    stored.isJoined() ? "join" : "found", stored.initialCluster()));
+        }
+    }
+
+    /** Whether {@link #foundOrRejoin} can have made this record from these settings. */
+    private boolean isRejoinedFounder(ClusterRecord stored) {
+        return settings.founders().urls().size() > 1
+                && Objects.equals(
+                        settings.founders().urls().get(self), stored.addresses().urls().get(self));
+    }
+
+    private IOException refusal(String why) {
+        return new IOException("directory " + settings.directory() + " " + why);
+    }
+
+    /** A founder's own URLs. The builder or the log may know of a move that the other lacks. */
+    private @Nullable List<String> currentUrls(ClusterRecord stored, Opening.Recovered recovered)
+            throws IOException {
+        List<String> founded = stored.addresses().urls().get(self);
+        List<String> configured = settings.founders().urls().getOrDefault(self, founded);
+        List<String> logged;
+        try {
+            logged = stored.ownUrls(stored.latestMembers(recovered));
+        } catch (Malformed malformed) {
+            throw refusal("has invalid addresses: " + malformed.what());
+        }
+        if (logged == null || logged.equals(founded)) {
+            return configured;
+        }
+        if (configured == null || configured.equals(founded) || configured.equals(logged)) {
+            return logged;
+        }
+        throw refusal(
+                "says that this member has moved to %s, but the setting member gives %s; set listen to its current address"
+                        .formatted(
+                                PeerUrls.toAddress(logged.getFirst()),
+                                PeerUrls.toAddress(configured.getFirst())));
+    }
+
+    private Address listenAddress(@Nullable List<String> own) throws IOException {
+        String url = settings.listenUrl();
+        if (url == null) {
+
+            if (own == null) {
+                throw new IllegalArgumentException("listen is required for a member that joined");
+            }
+            url = settings.urls().toUrl("the listen address", PeerUrls.toAddress(own.getFirst()));
+        }
+        Address listen = PeerUrls.parse(url).resolved();
+        checkCanListen(listen);
+        return listen;
+    }
+
+    /** A port that is taken must fail the start before the directory records the address. */
+    private static void checkCanListen(Address listen) throws IOException {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.setReuseAddress(true);
+            probe.bind(listen.socket());
+        } catch (IOException unusable) {
+            throw new IOException(
+                    "cannot listen on " + listen + ": " + unusable.getMessage(), unusable);
+        }
+    }
+
+    /** Only for a new directory: later the member may have moved to another address. */
+    private void checkCertificate(ClusterRecord created) throws IOException {
+
+        List<Address> own = created.addresses().sockets().get(self);
+        if (own != null) {
+            TlsSource.requireCovers(settings.tls(), own.getFirst(), "member " + self.value());
+        }
+    }
+}

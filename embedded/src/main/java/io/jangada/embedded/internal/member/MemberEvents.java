@@ -1,0 +1,182 @@
+package io.jangada.embedded.internal.member;
+
+import io.jangada.embedded.Membership;
+import io.jangada.embedded.RaftListener;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.member.EventQueue.Event;
+import io.jangada.embedded.internal.member.EventQueue.Kind;
+import io.jangada.node.NodeListener;
+import io.jangada.node.Stop;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
+
+/**
+ * Takes a member's events on its threads, and queues them for each listener. It keeps the latest
+ * event of each kind for listeners that are added later. Thread-safe, and never blocks.
+ */
+public final class MemberEvents implements NodeListener, Stop {
+    public static final int LISTENERS_MAX = 64;
+
+    private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
+    private static final Event NO_LEADER = new Event(Kind.ROLE, RaftListener::onNoLeader);
+
+    private final ServerId self;
+    private final System.Logger log;
+    private final UnaryOperator<String> wording;
+    private final Executor executor;
+    private final CompletableFuture<Void> removed = new CompletableFuture<>();
+    private final CompletableFuture<Void> firstRole = new CompletableFuture<>();
+
+    // Guarded by this.
+    private final List<EventQueue> queues = new ArrayList<>();
+    private final Map<Kind, Event> latest = new EnumMap<>(Kind.class);
+    private @Nullable Membership published;
+
+    private volatile Members committed = Members.NONE;
+    private volatile Membership membership = Memberships.of(Members.NONE);
+    private volatile @Nullable String stopReason;
+
+    public MemberEvents(
+            ServerId self,
+            Executor executor,
+            UnaryOperator<System.Logger> naming,
+            UnaryOperator<String> wording) {
+        this.wording = wording;
+        this.log = naming.apply(LOG);
+        this.self = self;
+        this.executor = executor;
+    }
+
+    public synchronized void addListener(RaftListener listener) {
+        if (queues.size() == LISTENERS_MAX) {
+            throw new IllegalStateException(
+                    "a member takes at most " + LISTENERS_MAX + " listeners");
+        }
+        EventQueue queue = new EventQueue(listener, executor, log);
+        queues.add(queue);
+        latest.values().forEach(queue::add);
+    }
+
+    private synchronized void publish(Event event) {
+        latest.put(event.kind(), event);
+        queues.forEach(queue -> queue.add(event));
+    }
+
+    private synchronized void publishRole(Event event) {
+        if (stopReason == null && !event.equals(latest.get(Kind.ROLE))) {
+            publish(event);
+        }
+        firstRole.complete(null);
+    }
+
+    /**
+     * Waits for the node's first report: its membership and then its role, or its failure. The
+     * application's logger or state machine may hold that up.
+     */
+    void awaitInitialState(HostEnvironment environment, Duration timeout) {
+        environment.await(firstRole, timeout.toNanos());
+    }
+
+    @Override
+    public void leading(long term) {
+        publishRole(new Event(Kind.ROLE, listener -> listener.onLeading(term)));
+    }
+
+    @Override
+    public void following(ServerId leader, long term) {
+        publishRole(new Event(Kind.ROLE, listener -> listener.onFollowing(leader.value(), term)));
+    }
+
+    @Override
+    public void noLeader() {
+        publishRole(NO_LEADER);
+    }
+
+    @Override
+    public synchronized void membershipChanged(Members members) {
+        Membership next = Memberships.of(members);
+        membership = next;
+        committed = members;
+        if (!next.equals(published) && !next.voters().isEmpty()) {
+            published = next;
+            publish(new Event(Kind.MEMBERSHIP, listener -> listener.onMembershipChanged(next)));
+        }
+    }
+
+    @Override
+    public void applyFailed(long index, Throwable cause) {
+        publish(new Event(Kind.APPLY_FAILED, listener -> listener.onApplyFailed(index, cause)));
+    }
+
+    @Override
+    public void fatal(String reason, @Nullable Throwable cause) {
+        // The cause may be the application's, whose text must stay as it is.
+        int quoted = cause == null ? -1 : reason.lastIndexOf(String.valueOf(cause.getMessage()));
+        int end = quoted < 0 ? reason.length() : quoted;
+        String line =
+                "member "
+                        + self.value()
+                        + " has failed: "
+                        + wording.apply(reason.substring(0, end))
+                        + reason.substring(end);
+        synchronized (this) {
+            markStopped(line);
+            publish(new Event(Kind.FAILED, listener -> listener.onFailed(line, cause)));
+        }
+        log.log(Level.ERROR, line, cause);
+    }
+
+    @Override
+    public void removed(String why) {
+        removed.complete(null); // First, or a pending removal of this member would fail as stopped.
+        synchronized (this) {
+            markStopped("member " + self.value() + " was removed from the cluster");
+            publish(new Event(Kind.REMOVED, RaftListener::onRemoved));
+        }
+    }
+
+    /** Ends the member's role and makes new requests fail. The first reason stays. */
+    synchronized void markStopped(String reason) {
+        if (stopReason == null) {
+            noLeader();
+            stopReason = reason;
+        }
+    }
+
+    /** Why the member has stopped for good, or null. */
+    @Nullable String stopReason() {
+        return stopReason;
+    }
+
+    synchronized boolean hasFailed() {
+        return latest.containsKey(Kind.FAILED);
+    }
+
+    /** Completes when the member learns of its removal. */
+    CompletableFuture<Void> removal() {
+        return removed;
+    }
+
+    /** The latest configuration that this member knows to be committed. */
+    Members committed() {
+        return committed;
+    }
+
+    /** The same configuration, with its addresses parsed. */
+    public Membership membership() {
+        return membership;
+    }
+}

@@ -1,0 +1,271 @@
+package io.jangada.embedded.internal.member;
+
+import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.Membership;
+import io.jangada.embedded.RaftException;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.PeerUrls;
+import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.membership.MembershipChange;
+import io.jangada.embedded.internal.membership.MembershipChange.Conflict;
+import io.jangada.embedded.internal.membership.MembershipChanger;
+import io.jangada.node.ChangeOutcome;
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.Node;
+import io.jangada.node.Reason;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.node.boot.ReadmissionPlan;
+import io.jangada.raft.Malformed;
+import io.jangada.raft.Members;
+import io.jangada.raft.Refusal;
+import io.jangada.raft.ServerId;
+import io.jangada.transport.Addresses;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * {@link RaftNode}'s rules and errors for the {@link MembershipChanger}. A request is repeated
+ * until this member sees the target state committed. Thread-safe.
+ */
+public record MembershipRequests(
+        Node<?> node,
+        Host<?> host,
+        MemberEvents events,
+        RequestGate gate,
+        long electionTimeoutNanos) {
+    private static final String NOT_A_MEMBER = "is not in the cluster";
+
+    public CompletableFuture<Membership> execute(MembershipChange change, Duration timeout) {
+        return execute(change, current -> {}, timeout);
+    }
+
+    /**
+     * @param precondition throws unless the change may follow that very configuration
+     */
+    public CompletableFuture<Membership> execute(
+            MembershipChange change, Consumer<Members> precondition, Duration timeout) {
+        Execution execution = new Execution(change, precondition);
+        CompletableFuture<Members> result = execution.run(timeout, gate);
+        if (execution.removesSelf()) {
+            // The leader may close its connections to this member before it has responded.
+            var unused =
+                    events.removal().thenRun(() -> result.complete(node.members().without(self())));
+        }
+        return result.thenApply(Memberships::of);
+    }
+
+    /** Re-admits the directory that this member has last refused for {@code id}. */
+    public CompletableFuture<Membership> readmit(ServerId id, Duration timeout) {
+        return gate.readBarrier(node, timeout)
+                .thenCompose(index -> execute(planReadmission(id), timeout));
+    }
+
+    private MembershipChange planReadmission(ServerId id) {
+        if (!node.members().all().contains(id)) {
+            throw invalid(id, NOT_A_MEMBER);
+        }
+        if (node.clusterVersion() == ClusterVersion.INITIAL) {
+            throw RaftExceptions.of(
+                    FailureReason.UNSUPPORTED,
+                    "a re-admission needs cluster version 2; remove the member, and add it with a"
+                            + " new id and an empty directory");
+        }
+        BootGuard guard = host.bootGuard();
+        if (!guard.refusedPeers().contains(id)) {
+            throw invalid(
+                    id,
+                    ("is not refused by member %d; start it on the directory that it is to keep,"
+                                    + " and try again once it is among the status's refusedMembers")
+                            .formatted(self().value()));
+        }
+        return switch (guard.planReadmission(id)) {
+            case ReadmissionPlan.Ready(var readmission) ->
+                    new MembershipChange.Readmit(id, readmission);
+            case ReadmissionPlan.Rejected(String reason) ->
+                    throw RaftExceptions.of(FailureReason.INVALID, LibraryDirectory.reword(reason));
+        };
+    }
+
+    static RaftException invalid(ServerId id, String why) {
+        return RaftExceptions.of(FailureReason.INVALID, "member " + id.value() + " " + why);
+    }
+
+    private ServerId self() {
+        return node.status().self();
+    }
+
+    private boolean isConnected(ServerId member) {
+        return member.equals(self())
+                || host.isConnectedSince(member, gate.environment().clock().now());
+    }
+
+    /** The attempts of one change. */
+    private final class Execution extends MembershipChanger {
+        private final ServerId id;
+        private final Consumer<Members> precondition;
+
+        /** Whether an attempt has seen the member in a committed configuration. */
+        private volatile boolean wasMember;
+
+        Execution(MembershipChange change, Consumer<Members> precondition) {
+            super(node, change, /* acceptsRepeat= */ true);
+            this.id = change.id();
+            this.precondition = precondition;
+        }
+
+        boolean removesSelf() {
+            return change instanceof MembershipChange.Remove && id.equals(self());
+        }
+
+        @Override
+        protected CompletableFuture<Long> readBarrier() {
+            return NodeOutcomes.readBarrier(node);
+        }
+
+        @Override
+        protected Addresses addresses(Members members) {
+            try {
+                return Addresses.of(members);
+            } catch (Malformed foreign) {
+                throw RaftExceptions.of(
+                        FailureReason.INVALID,
+                        "the configuration's addresses cannot be read: " + foreign.what());
+            }
+        }
+
+        @Override
+        protected CompletableFuture<Members> resultOf(
+                CompletableFuture<ChangeOutcome> proposal, Members next) {
+            // A forwarded change that a new leader never saw would use up the whole timeout.
+            ChangeOutcome lost = new ChangeOutcome.Unknown(Reason.TIMED_OUT);
+            CompletableFuture<ChangeOutcome> answer = proposal.copy();
+            gate.environment()
+                    .scheduleUnlessDone(
+                            answer, 2 * electionTimeoutNanos, () -> answer.complete(lost));
+            return answer.thenApply(outcome -> onAnswer(outcome, next));
+        }
+
+        /** Ids are never reused, so a removal is final and a wrong id must not pass as removed. */
+        @Override
+        protected void validate(Members current) {
+            boolean removes = change instanceof MembershipChange.Remove;
+            boolean listed = current.all().contains(id);
+            if (!listed && (wasMember || node.isRemoved(id))) {
+                if (removes) {
+                    return;
+                }
+                throw invalid(id, "was removed, and an id cannot be used again");
+            }
+            wasMember |= listed && (removes || events.committed().all().contains(id));
+            if (!change.isInEffect(current, this::addresses)) {
+                precondition.accept(current);
+            }
+            switch (change.findConflict(current, this::addresses)) {
+                case Conflict.NotAMember() -> throw invalid(id, NOT_A_MEMBER);
+                case Conflict.UrlTaken(ServerId owner) ->
+                        throw invalid(
+                                owner,
+                                "already has the address "
+                                        + PeerUrls.toAddress(change.urls().getFirst()));
+                case Conflict.Overtaken() ->
+                        throw invalid(id, "was re-admitted with another directory meanwhile");
+                case null -> checkRepeatedAdd(current);
+            }
+            ServerId removed = change.removed();
+            if (removed != null && current.voters().contains(removed)) {
+                checkQuorum(current, removed);
+            }
+        }
+
+        private void checkRepeatedAdd(Members current) {
+            if (change instanceof MembershipChange.Add add && current.all().contains(id)) {
+                if (!add.urls().equals(addresses(current).urls().get(id))) {
+                    throw invalid(id, "already has another address; see changeAddress");
+                }
+                if (!add.voter() && (current.isVoter(id) || current.joining().contains(id))) {
+                    throw invalid(id, "was already added as a voter");
+                }
+            }
+        }
+
+        /** A removal takes effect when it is appended, so one that leaves no quorum is final. */
+        private void checkQuorum(Members current, ServerId removed) {
+            if (current.voters().size() == 1) {
+                throw invalid(removed, "is the only voter");
+            }
+            Members next = current.without(removed);
+            List<Long> down =
+                    next.voters().stream()
+                            .filter(voter -> !isConnected(voter))
+                            .map(ServerId::value)
+                            .toList();
+            if (2 * down.size() >= next.voters().size()) {
+                throw RaftExceptions.of(
+                        FailureReason.TIMED_OUT,
+                        ("without member %d the cluster would have no majority, because the voters"
+                                        + " %s are not connected; start or remove those first")
+                                .formatted(removed.value(), down));
+            }
+        }
+
+        private boolean isComplete(Members members) {
+            return switch (change) {
+                case MembershipChange.Add add ->
+                        (add.voter() ? members.voters() : members.learners()).contains(id);
+                case MembershipChange.Promote promote -> members.voters().contains(promote.id());
+                default ->
+                        !members.voters().isEmpty() && change.isInEffect(members, this::addresses);
+            };
+        }
+
+        private RaftException waiting(Members committed) {
+            String message = "the change of member " + id.value() + " is not committed yet";
+            if (committed.joining().contains(id)) {
+                message =
+                        "member %d is a learner, and becomes a voter once it has caught up; %s"
+                                .formatted(
+                                        id.value(),
+                                        isConnected(id)
+                                                ? "it is connected, and counts as caught up when it"
+                                                        + " has applied the log"
+                                                : "it is not connected, so check that it was"
+                                                        + " started with join and listens at "
+                                                        + Memberships.of(committed)
+                                                                .addresses()
+                                                                .get(id.value()));
+            }
+            return RaftExceptions.of(FailureReason.TIMED_OUT, message, true);
+        }
+
+        @Override
+        protected Members confirm(Members current) {
+            Members committed = events.committed();
+            if (isComplete(current) && isComplete(committed)) {
+                return committed;
+            }
+            throw waiting(committed);
+        }
+
+        /** Even after {@code Changed}, only the next attempt sees the target state here. */
+        private Members onAnswer(ChangeOutcome outcome, Members next) {
+            return switch (outcome) {
+                case ChangeOutcome.Changed() when removesSelf() -> next;
+                case ChangeOutcome.Changed() -> throw waiting(next);
+                case ChangeOutcome.Unknown(Reason why) -> throw RaftExceptions.ofWrite(why);
+                case ChangeOutcome.Refused(Refusal why) ->
+                        throw why == Refusal.BAD_CONFIGURATION
+                                ? invalid(
+                                        id,
+                                        "cannot be added: its id was removed, or the cluster"
+                                                + " already has 64 members")
+                                : RaftExceptions.of(
+                                        FailureReason.BUSY,
+                                        "the leader cannot change the membership now: " + why);
+            };
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.jangada.embedded.internal.member;
+
+import io.jangada.embedded.RaftHost;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.RaftNodeBuilder;
+import io.jangada.embedded.internal.ClientPortSettings;
+import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.node.Config;
+import io.jangada.node.StateMachine;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.function.UnaryOperator;
+
+/** What a {@link RaftHost} may do with a {@link RaftNodeBuilder} besides its public methods. */
+public interface ReplicaBuilder<R> {
+    static <R> ReplicaBuilder<R> of(RaftNodeBuilder<R> facade) {
+        return FacadeAccess.get().replicaBuilderOf(facade);
+    }
+
+    /**
+     * Reserves the builder for one replica, whose settings {@code fit} adapts to the host.
+     *
+     * @throws IllegalStateException if the builder is in use
+     */
+    void claim(UnaryOperator<Config> fit);
+
+    /** Throws if the application's factory has set something that the host decides. */
+    void requireOnlyGroupSettings();
+
+    /** Sets the host's client port, which the replica only names to its peers. */
+    void setClientPort(@Nullable ClientPortSettings port);
+
+    StateMachine<R> machine();
+
+    MemberSettings settings() throws IOException;
+
+    RaftNode<R> start(
+            MemberSettings settings,
+            HostEnvironment environment,
+            MemberBootstrap.Factory bootstraps)
+            throws IOException;
+}

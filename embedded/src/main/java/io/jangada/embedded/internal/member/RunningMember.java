@@ -1,0 +1,271 @@
+package io.jangada.embedded.internal.member;
+
+import io.jangada.embedded.Membership;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.internal.CallbackExecutor;
+import io.jangada.embedded.internal.ClientPortRequest;
+import io.jangada.embedded.internal.PeerUrls;
+import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.membership.MembershipChange;
+import io.jangada.node.Config;
+import io.jangada.node.Node;
+import io.jangada.node.StateMachine;
+import io.jangada.node.boot.BootGuard;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+import io.jangada.transport.GrpcTransport;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The member behind a {@link RaftNode}: starts its node, wires the parts that serve its requests,
+ * and closes them. Thread-safe.
+ */
+public final class RunningMember<R> {
+    private final ServerId self;
+    private final MemberSettings settings;
+    private final Host<?> host;
+    private final BootGuard bootGuard;
+    private volatile @Nullable String refusalReason;
+    private final CallbackExecutor callbacks;
+    private final MemberEvents events;
+    private final RequestGate gate;
+    private final Node<R> node;
+    private final ProposalSubmitter<R> proposals;
+    private final Duration requestTimeout;
+    private final long electionTimeoutNanos;
+    private final MembershipRequests changer;
+    private final TransferForwarder transfers;
+    private final BackupSource backups;
+    private final ClientRequests<R> clientRequests;
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    /** Closes the client port. It does nothing in a host, which has one port for all groups. */
+    private volatile Runnable closeRemoteAccess = () -> {};
+
+    /** For the node's log thread, which starts before {@link #node} is set. */
+    private volatile Supplier<Members> latestMembers = () -> Members.NONE;
+
+    public RunningMember(MemberSettings settings, Host<?> host, StateMachine<R> machine)
+            throws IOException {
+        Config config = settings.config();
+        GrpcTransport transport = host.transport();
+        long clusterId = host.storage().identity().clusterId();
+        this.self = config.self();
+        this.settings = settings;
+        this.host = host;
+        this.bootGuard = host.bootGuard();
+        this.callbacks =
+                settings.executor() instanceof CallbackExecutor shared
+                        ? shared
+                        : new CallbackExecutor("jangada-callback-" + self, settings.executor());
+        this.events =
+                new MemberEvents(
+                        self, callbacks, host.environment().clock()::logger, host::rewordAdvice);
+        this.gate = new RequestGate(host.environment(), callbacks, this::stopReason);
+        try {
+            this.node =
+                    host.start(
+                            config, machine, transport, events, this::nameOf, settings.versions());
+        } catch (UncheckedIOException unbound) {
+            throw new IOException(unbound.getMessage(), unbound.getCause());
+        }
+        this.latestMembers = node::members;
+        this.proposals = new ProposalSubmitter<>(node, machine);
+        this.requestTimeout = settings.requestTimeout();
+        this.electionTimeoutNanos = config.core().electionTimeoutMin();
+        this.changer = new MembershipRequests(node, host, events, gate, electionTimeoutNanos);
+        this.transfers = new TransferForwarder(node, transport, gate, requestTimeout);
+        transport.setRequestHandler(ClientPortRequest.answering(settings.clientPort(), transfers));
+        this.clientRequests = new ClientRequests<>(node, machine, settings.queries());
+        this.backups = new BackupSource(node, gate, settings, clusterId);
+        settings.listeners().forEach(events::addListener);
+        node.addListener(events);
+        events.awaitInitialState(host.environment(), requestTimeout);
+    }
+
+    public static <R> RunningMember<R> of(RaftNode<R> facade) {
+        return FacadeAccess.get().memberOf(facade);
+    }
+
+    /** Makes {@link #close} end the calls of clients and administrators before the node stops. */
+    public void setRemoteAccessCloser(Runnable closer) {
+        closeRemoteAccess = closer;
+    }
+
+    public ServerId self() {
+        return self;
+    }
+
+    public MemberSettings settings() {
+        return settings;
+    }
+
+    public Host<?> host() {
+        return host;
+    }
+
+    public BootGuard bootGuard() {
+        return bootGuard;
+    }
+
+    public MemberEvents events() {
+        return events;
+    }
+
+    public RequestGate gate() {
+        return gate;
+    }
+
+    public Node<R> node() {
+        return node;
+    }
+
+    public ProposalSubmitter<R> proposals() {
+        return proposals;
+    }
+
+    public MembershipRequests changer() {
+        return changer;
+    }
+
+    public TransferForwarder transfers() {
+        return transfers;
+    }
+
+    public BackupSource backups() {
+        return backups;
+    }
+
+    public ClientRequests<R> clientRequests() {
+        return clientRequests;
+    }
+
+    /** A member's name in the node's log lines. */
+    private String nameOf(ServerId member) {
+        List<String> urls =
+                Memberships.addressesOf(latestMembers.get()).urls().getOrDefault(member, List.of());
+        return "member "
+                + member.value()
+                + (urls.isEmpty() ? "" : " at " + PeerUrls.toAddress(urls.getFirst()));
+    }
+
+    public String codecName() {
+        return proposals.codecName();
+    }
+
+    public GrpcTransport transport() {
+        return host.transport();
+    }
+
+    public Duration requestTimeout() {
+        return requestTimeout;
+    }
+
+    public boolean isRemoved() {
+        return events.removal().isDone();
+    }
+
+    public boolean hasFailed() {
+        return events.hasFailed();
+    }
+
+    /** After this, {@link #close} waits neither for pending proposals nor for a successor. */
+    public void refuseRequests(String reason) {
+        events.markStopped(reason);
+    }
+
+    public boolean hasStopped() {
+        return events.stopReason() != null;
+    }
+
+    public boolean isRefused() {
+        return bootGuard.isRefused();
+    }
+
+    /** Sets the {@link #stopReason} of a refused directory; null restores the usual one. */
+    public void explainRefusal(@Nullable String reason) {
+        refusalReason = reason;
+    }
+
+    public @Nullable String stopReason() {
+        String reason = events.stopReason();
+        if (reason == null && bootGuard.isRefused()) {
+            String explained = refusalReason;
+            if (explained != null) {
+                return explained;
+            }
+            String founding = bootGuard.founding().describe();
+            return host.rewordAdvice(
+                    founding != null
+                            ? founding
+                            : ("the peers refuse the directory of member %s, which is an older or a"
+                                   + " second copy; run \"jangada member readmit %1$s\" against a"
+                                   + " healthy member")
+                                    .formatted(self));
+        }
+        return reason;
+    }
+
+    /** Makes a change only in a configuration for which {@code precondition} does not throw. */
+    public CompletableFuture<Membership> changeIf(
+            MembershipChange change, Consumer<Members> precondition) {
+        return gate.submit(() -> changer.execute(change, precondition, requestTimeout));
+    }
+
+    public void close() {
+        if (closing.getAndSet(true)) {
+            awaitClosed();
+            return;
+        }
+        boolean running = events.stopReason() == null;
+        events.markStopped("member " + self.value() + " was closed");
+        closeRemoteAccess.run();
+        CompletableFuture<Void> released =
+                node.whenClosed().whenComplete((none, failure) -> releaseDirectory());
+        var unused = released.whenComplete((none, failure) -> closed.complete(null));
+        if (running) {
+            host.drain();
+            node.stop(settings.closeTimeout());
+        } else {
+            node.close(settings.closeTimeout());
+        }
+        awaitClosed();
+        if (released.isCompletedExceptionally()
+                && released.exceptionNow() instanceof UncheckedIOException unclosed) {
+            throw unclosed;
+        }
+    }
+
+    private void releaseDirectory() {
+        try {
+            host.close();
+        } finally {
+            if (!callbacks.equals(settings.executor())) {
+                callbacks.shutdown();
+            }
+        }
+    }
+
+    /** Allows for the three election timeouts that another caller may spend before it closes. */
+    private void awaitClosed() {
+        host.environment()
+                .await(closed, settings.closeTimeout().toNanos() + 3 * electionTimeoutNanos);
+        if (!closed.isDone()) {
+            throw new UncheckedIOException(
+                    new IOException(
+                            "member %d is still closing; its directory stays locked until its threads return"
+                                    .formatted(self.value())));
+        }
+    }
+}

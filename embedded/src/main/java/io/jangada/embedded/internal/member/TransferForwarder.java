@@ -1,0 +1,125 @@
+package io.jangada.embedded.internal.member;
+
+import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.RaftException;
+import io.jangada.embedded.internal.TransferRequest;
+import io.jangada.embedded.internal.host.RetryLoop;
+import io.jangada.node.Node;
+import io.jangada.node.TransferOutcome;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Members;
+import io.jangada.raft.Refusal;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Status;
+import io.jangada.transport.Answerer;
+import io.jangada.transport.GrpcTransport;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+
+/**
+ * Transfers leadership from any member, by asking the leader. A request names the leader's term, so
+ * a delayed or repeated one cannot depose the next leader. Thread-safe.
+ */
+public record TransferForwarder(
+        Node<?> node, GrpcTransport transport, RequestGate gate, Duration timeout)
+        implements Answerer {
+    /** The response if the target did not take over. Any other makes the requester look again. */
+    private static final Bytes FAILED = Bytes.owned(new byte[] {1});
+
+    private static final Bytes ENDED = Bytes.owned(new byte[] {0});
+    private static final Bytes BEHIND = Bytes.owned(new byte[] {2});
+
+    /** Completes with the new leader's id. A null target means any other voter. */
+    public CompletableFuture<Long> transfer(@Nullable ServerId to) {
+        AtomicReference<@Nullable ServerId> firstLeader = new AtomicReference<>();
+        return RetryLoop.run(
+                timeout,
+                gate,
+                loop ->
+                        NodeOutcomes.readBarrier(node)
+                                .thenCompose(index -> attempt(loop, to, firstLeader)));
+    }
+
+    private CompletableFuture<Long> attempt(
+            RetryLoop<Long> loop,
+            @Nullable ServerId to,
+            AtomicReference<@Nullable ServerId> firstLeader) {
+        Status status = node.status();
+        ServerId leader = status.leader();
+        if (leader == null) {
+            throw RaftExceptions.of(FailureReason.NO_LEADER, "no leader is known");
+        }
+        firstLeader.compareAndSet(null, leader);
+        if (to == null ? !leader.equals(firstLeader.get()) : leader.equals(to)) {
+            return CompletableFuture.completedFuture(leader.value());
+        }
+        checkTarget(node.members(), leader, to);
+        loop.beginWrite();
+        CompletableFuture<Bytes> answered = new CompletableFuture<>();
+        Consumer<@Nullable Bytes> onResponse =
+                response -> answered.complete(response == null ? ENDED : response);
+        Bytes request = new TransferRequest(status.currentTerm(), to).encode();
+        if (leader.equals(status.self())) {
+            answer(leader, request, onResponse);
+        } else {
+            transport.ask(leader, request, timeout, onResponse);
+        }
+        return answered.thenApply(response -> {
+            RaftException failure =
+                    RaftExceptions.of(
+                            FailureReason.TIMED_OUT,
+                            "member %d has not handed its leadership over to %s%s"
+                                    .formatted(
+                                            leader.value(),
+                                            to == null ? "another voter" : "member " + to.value(),
+                                            response.equals(BEHIND)
+                                                    ? ", which is behind in applying"
+                                                    : ""),
+                            true);
+            if (response.equals(FAILED)) {
+                loop.fail(failure); // Every further attempt would hold up writes again.
+            }
+            throw failure;
+        });
+    }
+
+    private static void checkTarget(Members members, ServerId leader, @Nullable ServerId to) {
+        if (to == null && members.voters().size() == 1) {
+            throw MembershipRequests.invalid(leader, "is the only voter");
+        }
+        if (to != null && !members.voters().contains(to)) {
+            throw MembershipRequests.invalid(to, "is not a voter");
+        }
+    }
+
+    @Override
+    public void answer(ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) {
+        answer(node, request, callback);
+    }
+
+    public static void answer(Node<?> node, Bytes request, Consumer<@Nullable Bytes> callback) {
+        TransferRequest transfer = TransferRequest.decode(request);
+        if (transfer == null || transfer.term() != node.status().currentTerm()) {
+            callback.accept(null);
+            return;
+        }
+        var unused =
+                node.transferLeadership(transfer.to())
+                        .thenApply(TransferForwarder::response)
+                        .thenAccept(callback);
+    }
+
+    private static Bytes response(TransferOutcome outcome) {
+        return switch (outcome) {
+            case TransferOutcome.Transferred ignored -> ENDED;
+            case TransferOutcome.Refused(Refusal why) ->
+                    why == Refusal.NOT_CAUGHT_UP ? BEHIND : ENDED;
+            case TransferOutcome.Failed ignored -> FAILED;
+        };
+    }
+}

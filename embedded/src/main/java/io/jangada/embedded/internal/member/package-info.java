@@ -1,0 +1,8 @@
+/**
+ * The library's member behind {@code RaftNode}: its settings, its start on a {@code Host}, its
+ * events, and the way of each request. Read {@code RunningMember} first.
+ */
+@NullMarked
+package io.jangada.embedded.internal.member;
+
+import org.jspecify.annotations.NullMarked;
