@@ -1,8 +1,8 @@
 package io.jangada.server.admission;
 
+import io.jangada.node.Part;
 import io.jangada.node.Clock;
 import io.jangada.server.memory.CallMemory;
-import io.jangada.server.schedule.Scheduler;
 import io.netty.util.concurrent.EventExecutor;
 
 import org.jspecify.annotations.Nullable;
@@ -100,20 +100,21 @@ public final class AdmissionController {
     }
 
     /**
-     * Starts to adapt the limit to the lag of {@code loops}. Until then the limit is at its
-     * maximum.
+     * Returns the part that adapts the limit to the lag of {@code loops}. Until it runs, the limit is
+     * at its maximum. The part never blocks, and is {@link AutoCloseable}.
+     *
+     * @param wake asks for a turn of the part
      */
-    public void monitor(Iterable<EventExecutor> loops, Scheduler scheduler, Clock clock) {
-        Scheduler.Slot slot = scheduler.newSlot("sampling the lag of the event loops");
+    public Part monitor(Iterable<EventExecutor> loops, Clock clock, Runnable wake) {
         LagSampler started =
                 new LagSampler(
                         loops,
                         clock,
                         Duration.ofMillis(UPDATE_INTERVAL_MILLIS),
-                        slot::wake,
+                        wake,
                         this::updateLimit);
         sampler = started;
-        slot.start(started);
+        return started;
     }
 
     /** Returns whether the limit is below its maximum, so that it needs further samples. */

@@ -2,7 +2,7 @@ package io.jangada.server.admission;
 
 import io.jangada.node.Clock;
 import io.jangada.node.Part;
-import io.jangada.server.schedule.CoalescingTimer;
+import io.jangada.node.internal.thread.CoalescingTimer;
 import io.netty.util.concurrent.EventExecutor;
 
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,6 @@ import com.google.protobuf.WireFormat;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcdserverpb.TxnRequest;
-import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.memory.HeapCost;
 
 import java.io.IOException;
@@ -47,7 +46,7 @@ public final class RequestCost {
     /** Returns the error for a request with more than {@link #elementsMax} elements. */
     public static StatusRuntimeException tooManyElements(Descriptor type, long elementsMax) {
         return type.equals(TxnRequest.getDescriptor())
-                ? EtcdError.TOO_MANY_OPERATIONS.exception()
+                ? RequestErrors.TOO_MANY_OPERATIONS
                 : Status.INVALID_ARGUMENT
                         .withDescription("the request has more than " + elementsMax + " elements")
                         .asRuntimeException();

@@ -1,5 +1,6 @@
 package io.jangada.server.cli;
 
+import io.jangada.server.log.UserText;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.ServerFlags;
@@ -72,7 +73,7 @@ public final class ServerOutput {
             configureLeniently(settingsDespiteErrors(arguments, System.getenv()));
         }
         if (console && !Logging.hasLogged()) {
-            stderr.println("jangada: " + LogLine.escaped(message));
+            stderr.println("jangada: " + UserText.escaped(message));
         } else {
             Logging.logLast(message);
         }

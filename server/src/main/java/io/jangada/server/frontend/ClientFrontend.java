@@ -2,17 +2,6 @@ package io.jangada.server.frontend;
 
 import io.grpc.ServerMethodDefinition;
 import io.jangada.server.admission.AdmissionController;
-import io.jangada.server.audit.AuditLog;
-import io.jangada.server.audit.RefusalAuditor;
-import io.jangada.server.config.HttpConfig;
-import io.jangada.server.config.MemberUrl;
-import io.jangada.server.config.ServerConfig;
-import io.jangada.server.config.StartupException;
-import io.jangada.server.console.ClusterStateReader;
-import io.jangada.server.console.ConsoleApi;
-import io.jangada.server.console.ConsoleRoutes;
-import io.jangada.server.etcd.Services;
-import io.jangada.server.etcd.state.ServerReadiness;
 import io.jangada.server.gateway.JsonGateway;
 import io.jangada.server.grpc.GrpcHandler;
 import io.jangada.server.http.ConnectionSteering;
@@ -40,158 +29,56 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The servers that accept clients. gRPC and plain HTTP share the client URLs, unless HTTP has its
- * own. Metrics and health can have additional URLs.
- */
+/** The servers that accept a member's clients. They share one table of connections. */
 public final class ClientFrontend implements AutoCloseable {
     /** How long calls in flight may take to finish when this member stops. */
     private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(2);
 
-    private final ServerConfig config;
     private final ConnectionTable connections;
+    private final @Nullable Tls tls;
     private final RefusalListener refusals;
     private final List<HttpServer> servers = new ArrayList<>();
 
-    private ClientFrontend(ServerConfig config, MemoryAccount memory, RefusalListener refusals) {
-        this.refusals = refusals;
-        this.connections = new ConnectionTable(memory);
-        this.config = config;
-    }
-
-    /** Binds all client ports and starts serving. */
-    public static ClientFrontend start(
-            ServerConfig config,
-            Services services,
-            AdmissionController admission,
-            Map<String, RouteHandler> healthEndpoints,
-            ClusterStateReader.Sources consoleSources)
-            throws StartupException {
-        JsonGateway gateway = new JsonGateway(services.definitions(), config.receiveBytesMax());
-        RouteHandler console =
-                config.http().consoleEnabled()
-                        ? ConsoleApi.routes(
-                                consoleSources,
-                                services,
-                                gateway,
-                                config.http().gatewayEnabled(),
-                                config.http().consoleCertificateLogin())
-                        : null;
-        Router http = plainHttpRoutes(config.http(), gateway, healthEndpoints, console);
-        List<MemberUrl> httpUrls = config.http().urls();
-        GrpcHandler grpc =
-                new GrpcHandler(
-                        services.definitions(),
-                        config.receiveBytesMax(),
-                        admission,
-                        httpUrls.isEmpty() ? http : new Router(Map.of()));
-        ServerReadiness readiness = services.executor().replica().readiness();
-        ConnectionSteering steering =
-                new ConnectionSteering(readiness::turnsClientsAway, readiness::isStarting);
-        AuditLog audit = services.audit();
-        RefusalListener refusals =
-                audit == null
-                        ? RefusalListener.NONE
-                        : new RefusalAuditor(audit, path -> methodAt(path, grpc, gateway));
-        ClientFrontend frontend =
-                new ClientFrontend(config, services.executor().memory(), refusals);
-        try {
-            frontend.serve("listen-client-urls", config.listenClientUrls(), grpc, steering);
-            frontend.serve("listen-client-http-urls", httpUrls, http, ConnectionSteering.NONE);
-            frontend.serve(
-                    "listen-metrics-urls",
-                    config.listenMetricsUrls(),
-                    new Router(healthEndpoints),
-                    ConnectionSteering.NONE);
-        } catch (StartupException refused) {
-            frontend.close();
-            throw refused;
-        }
-        return frontend;
-    }
-
-    /** Returns the name of the method at a path of gRPC, of the gateway or of the console. */
-    private static @Nullable String methodAt(String path, GrpcHandler grpc, JsonGateway gateway) {
-        if (grpc.hasMethodAt(path)) {
-            return path.substring(1);
-        }
-        String consoleApi = ConsoleRoutes.PATH + "/api/";
-        ServerMethodDefinition<?, ?> method =
-                gateway.methodAt(
-                        path.startsWith(consoleApi)
-                                ? "/v3/" + path.substring(consoleApi.length())
-                                : path);
-        return method == null ? null : method.getMethodDescriptor().getFullMethodName();
-    }
+    /** A resolved address to listen on, and whether its clients use TLS. */
+    public record Listener(Address address, boolean tls) {}
 
     /**
-     * Returns the health endpoints and the JSON gateway behind the CORS policy, and the console.
+     * @param tls null only if no listener uses TLS
      */
-    private static Router plainHttpRoutes(
-            HttpConfig settings,
-            JsonGateway gateway,
-            Map<String, RouteHandler> healthEndpoints,
-            @Nullable RouteHandler console) {
-        Map<String, RouteHandler> routes = new HashMap<>(healthEndpoints);
-        if (settings.gatewayEnabled()) {
-            RouteHandler json = gateway.withWebSockets();
-            routes.put("/v3/*", json);
-            routes.put("/v3beta/*", json);
-        }
-        // The root has no content, but load balancers send OPTIONS to it as a health check.
-        routes.put("/", (exchange, _) -> exchange.respond(HttpResponseStatus.NOT_FOUND));
-        CorsPolicy cors = new CorsPolicy(settings.allowedOrigins(), settings.allowedHosts());
-        routes.replaceAll((_, route) -> cors.decorate(route));
-        if (console != null) {
-            routes.put(ConsoleRoutes.PATH, cors.restrictHosts(console));
-            routes.put(ConsoleRoutes.PATH + "/*", cors.restrictHosts(console));
-        }
-        return new Router(routes);
+    public ClientFrontend(MemoryAccount memory, @Nullable Tls tls, RefusalListener refusals) {
+        this.connections = new ConnectionTable(memory);
+        this.tls = tls;
+        this.refusals = refusals;
     }
 
-    private void serve(
-            String flag, List<MemberUrl> urls, HttpHandler handler, ConnectionSteering steering)
-            throws StartupException {
-        if (urls.isEmpty()) {
-            return;
-        }
-        HttpServer server =
-                new HttpServer(
-                        new HttpServer.Settings(
-                                FileDescriptorBudget.clientConnectionsMax(
-                                        config.clientServerCount()),
-                                config.streamsMax(),
-                                config.keepaliveInterval(),
-                                steering),
+    /** Starts one more server. If a port cannot be bound, {@link #close} releases the others. */
+    public void serve(List<Listener> listeners, HttpServer.Settings settings, HttpHandler handler)
+            throws IOException {
+        HttpServer server = new HttpServer(settings,
                         connections,
                         handler,
                         refusals);
         servers.add(server);
-        try {
-            for (HttpServer.Port port : ports(flag, urls)) {
-                server.listen(port);
-            }
-        } catch (IOException failed) {
-            throw new StartupException("cannot listen on " + MemberUrl.join(urls), failed);
+        for (HttpServer.Port port : ports(listeners)) {
+            server.listen(port);
         }
     }
 
-    /** URLs with the same address share one port, which then serves the scheme of each. */
-    private List<HttpServer.Port> ports(String flag, List<MemberUrl> urls) throws StartupException {
-        Tls tls = config.security().clients();
+    /** Listeners with the same address share one port, which then serves the scheme of each. */
+    private List<HttpServer.Port> ports(List<Listener> listeners) {
         SslHandlerFactory handlers =
-                tls != null && urls.stream().anyMatch(MemberUrl::isTls)
+                tls != null && listeners.stream().anyMatch(Listener::tls)
                         ? SslHandlerFactory.forClientPort(tls)
                         : null;
         List<HttpServer.Port> ports = new ArrayList<>();
-        for (MemberUrl url : urls) {
-            SocketAddress address = socketAddress(url.prepareToListen(flag));
+        for (Listener listener : listeners) {
+            SocketAddress address = socketAddress(listener.address());
             boolean anyPort = address instanceof InetSocketAddress inet && inet.getPort() == 0;
             int same = ports.stream().map(HttpServer.Port::address).toList().indexOf(address);
             if (anyPort || same < 0) {
                 ports.add(
-                        new HttpServer.Port(address, !url.isTls(), url.isTls() ? handlers : null));
-            } else if (url.isTls() == ports.get(same).plaintext()) {
+                        new HttpServer.Port(address, !listener.tls(), listener.tls() ? handlers : null));
+            } else if (listener.tls() == ports.get(same).plaintext()) {
                 ports.set(same, new HttpServer.Port(address, true, handlers));
             }
         }
@@ -203,7 +90,7 @@ public final class ClientFrontend implements AutoCloseable {
         return path == null ? address.socket() : UnixDomainSocketAddress.of(path);
     }
 
-    /** The bound internet addresses of the client URLs, in the order in which they were bound. */
+    /** The bound internet addresses of the first server, in the order in which they were bound. */
     public List<InetSocketAddress> addresses() {
         return servers.getFirst().addresses();
     }

@@ -24,12 +24,12 @@ public record CorsPolicy(Set<String> origins, Set<String> hosts) {
     private static final String ALL = "*";
 
     /** Returns {@code delegate} with this policy applied to every request. */
-    RouteHandler decorate(RouteHandler delegate) {
+    public RouteHandler decorate(RouteHandler delegate) {
         return restrictHosts((exchange, target) -> serve(delegate, exchange, target));
     }
 
     /** Returns {@code delegate} behind the host check alone, so that it grants no CORS request. */
-    RouteHandler restrictHosts(RouteHandler delegate) {
+    public RouteHandler restrictHosts(RouteHandler delegate) {
         return (exchange, target) -> serveIfHostAllowed(delegate, exchange, target);
     }
 

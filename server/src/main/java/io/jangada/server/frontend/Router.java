@@ -12,7 +12,7 @@ import java.util.Map;
  * Passes each request to the handler of its path. A route that ends in {@code /*} covers all paths
  * below one top-level folder.
  */
-record Router(Map<String, RouteHandler> routes) implements HttpHandler {
+public record Router(Map<String, RouteHandler> routes) implements HttpHandler {
     @Override
     public void handle(HttpExchange exchange) {
         RequestTarget target = RequestTarget.parse(exchange.target());

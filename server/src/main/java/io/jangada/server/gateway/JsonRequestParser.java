@@ -1,5 +1,6 @@
 package io.jangada.server.gateway;
 
+import io.jangada.server.admission.RequestErrors;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
@@ -13,7 +14,6 @@ import com.google.protobuf.Value;
 import io.grpc.StatusRuntimeException;
 import io.jangada.kv.Rules;
 import io.jangada.server.admission.RequestCost;
-import io.jangada.server.etcd.state.EtcdError;
 
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +93,7 @@ final class JsonRequestParser {
 
     private Message readMessage(Message.Builder message, int depth) throws IOException {
         if (depth > DEPTH_MAX) {
-            throw EtcdError.TOO_MANY_OPERATIONS.exception();
+            throw RequestErrors.TOO_MANY_OPERATIONS;
         }
         reader.beginObject();
         while (reader.hasNext()) {

@@ -1,5 +1,6 @@
 package io.jangada.server.grpc;
 
+import io.jangada.server.admission.RequestErrors;
 import com.google.protobuf.MessageLite;
 
 import io.grpc.Decompressor;
@@ -11,7 +12,6 @@ import io.jangada.server.admission.ResponseErrors;
 import io.jangada.server.etcd.rpc.ClientKind;
 import io.jangada.server.etcd.rpc.ExchangeCallContext;
 import io.jangada.server.etcd.rpc.ServiceCall;
-import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.http.HttpExchange;
 import io.jangada.server.memory.MemoryAccount;
 import io.jangada.server.streaming.MessageBatch;
@@ -203,7 +203,7 @@ final class GrpcCall extends ServiceCall {
     /** Sends {@link EtcdError#BEHIND} in the form that makes the client try another member. */
     private void finish(Status status, Metadata trailers) {
         String text = status.getDescription();
-        boolean behind = text != null && text.startsWith(EtcdError.BEHIND.text());
+        boolean behind = text != null && text.startsWith(RequestErrors.BEHIND_TEXT);
         ClientKind client = behind ? context.clientKind() : ClientKind.OTHER;
         if (client == ClientKind.OTHER) {
             writer.close(status, trailers);

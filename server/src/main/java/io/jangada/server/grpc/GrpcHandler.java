@@ -1,5 +1,6 @@
 package io.jangada.server.grpc;
 
+import io.jangada.server.admission.RequestErrors;
 import io.grpc.Decompressor;
 import io.grpc.DecompressorRegistry;
 import io.grpc.Metadata;
@@ -7,7 +8,6 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.server.admission.AdmissionController;
-import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.http.HttpExchange;
 import io.jangada.server.http.HttpHandler;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -25,7 +25,7 @@ import java.util.Set;
  */
 public final class GrpcHandler implements HttpHandler {
     private static final Http2Headers TOO_MANY_REQUESTS =
-            GrpcHeaders.trailersOnly(EtcdError.TOO_MANY_REQUESTS.status(), new Metadata());
+            GrpcHeaders.trailersOnly(RequestErrors.TOO_MANY_REQUESTS.getStatus(), new Metadata());
 
     private final Map<String, ServerMethodDefinition<Object, Object>> methods = new HashMap<>();
     private final int messageBytesMax;

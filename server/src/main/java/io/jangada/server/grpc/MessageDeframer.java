@@ -1,11 +1,11 @@
 package io.jangada.server.grpc;
 
+import io.jangada.server.admission.RequestErrors;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.jangada.server.etcd.state.EtcdError;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -85,7 +85,7 @@ final class MessageDeframer {
                     .asRuntimeException();
         }
         if (length > messageBytesMax) {
-            throw EtcdError.overReceiveLimit(length, messageBytesMax).asRuntimeException();
+            throw RequestErrors.overReceiveLimit(length, messageBytesMax).asRuntimeException();
         }
         return (int) length;
     }

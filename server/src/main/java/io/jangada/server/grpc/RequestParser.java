@@ -1,5 +1,6 @@
 package io.jangada.server.grpc;
 
+import io.jangada.server.admission.RequestErrors;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -12,7 +13,6 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.kv.Rules;
 import io.jangada.server.admission.RequestCost;
-import io.jangada.server.etcd.state.EtcdError;
 
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +91,7 @@ record RequestParser(
             return request;
         } catch (InvalidProtocolBufferException malformed) {
             throw isTxn && String.valueOf(malformed.getMessage()).contains(TOO_DEEP)
-                    ? EtcdError.TOO_MANY_OPERATIONS.exception()
+                    ? RequestErrors.TOO_MANY_OPERATIONS
                     : internal("Invalid protobuf byte sequence");
         }
     }

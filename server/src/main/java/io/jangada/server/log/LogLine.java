@@ -79,7 +79,7 @@ public record LogLine(
 
     /** The line in UTF-8, with its line feed. */
     public byte[] encode(boolean json) {
-        return (escaped(json ? json() : console()) + "\n").getBytes(StandardCharsets.UTF_8);
+        return (UserText.escaped(json ? json() : console()) + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     private String console() {
@@ -103,27 +103,6 @@ public record LogLine(
 
     private String caller() {
         return logger.substring(logger.lastIndexOf('.') + 1);
-    }
-
-    /** Replaces control characters and line separators with escapes that are also valid JSON. */
-    public static String escaped(String text) {
-        StringBuilder result = new StringBuilder(text.length());
-        for (int i = 0; i < text.length(); i++) {
-            char each = text.charAt(i);
-            int type = Character.getType(each);
-            if (each == '\n') {
-                result.append("\\n");
-            } else if (each == '\t') {
-                result.append("\\t");
-            } else if (type == Character.CONTROL
-                    || type == Character.LINE_SEPARATOR
-                    || type == Character.PARAGRAPH_SEPARATOR) {
-                result.append("\\u").append(HexFormat.of().toHexDigits(each));
-            } else {
-                result.append(each);
-            }
-        }
-        return result.toString();
     }
 
     private static String truncated(String text) {

@@ -7,7 +7,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 
 import javax.net.ssl.SSLException;
 
-/** Logs the inbound TLS handshakes that fail, within the limits of {@link LogRateLimiter}. */
+/** Logs the inbound TLS handshakes that fail, within the rate limits of the server's log. */
 public final class TlsHandshakeLog {
     private static final System.Logger LOG = System.getLogger(TlsHandshakeLog.class.getName());
 

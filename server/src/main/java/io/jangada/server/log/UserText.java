@@ -32,7 +32,28 @@ public final class UserText {
                 quoted.append(each);
             }
         }
-        return LogLine.escaped(quoted.toString())
+        return escaped(quoted.toString())
                 + (text.length() > CHARACTERS_MAX ? "\"..." : "\"");
+    }
+
+    /** Replaces control characters and line separators with escapes that are also valid JSON. */
+    public static String escaped(String text) {
+        StringBuilder result = new StringBuilder(text.length());
+        for (int i = 0; i < text.length(); i++) {
+            char each = text.charAt(i);
+            int type = Character.getType(each);
+            if (each == '\n') {
+                result.append("\\n");
+            } else if (each == '\t') {
+                result.append("\\t");
+            } else if (type == Character.CONTROL
+                    || type == Character.LINE_SEPARATOR
+                    || type == Character.PARAGRAPH_SEPARATOR) {
+                result.append("\\u").append(HexFormat.of().toHexDigits(each));
+            } else {
+                result.append(each);
+            }
+        }
+        return result.toString();
     }
 }

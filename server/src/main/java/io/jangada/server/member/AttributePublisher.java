@@ -12,7 +12,7 @@ import io.jangada.server.etcd.state.MemberAttributes;
 import io.jangada.server.etcd.state.PublishAttributes;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.StoreEventLog;
-import io.jangada.server.schedule.CoalescingTimer;
+import io.jangada.node.internal.thread.CoalescingTimer;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;

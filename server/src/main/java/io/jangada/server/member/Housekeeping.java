@@ -78,7 +78,8 @@ final class Housekeeping implements AutoCloseable {
         checkSlot.start(checks);
         node.addListener(ReadinessMonitor.listener(readinessSlot::wake));
         readinessSlot.start(readiness);
-        admission.monitor(EventLoops.connections(), scheduler, state.clock);
+        Scheduler.Slot lagSlot = scheduler.newSlot("sampling the lag of the event loops");
+        lagSlot.start(admission.monitor(EventLoops.connections(), state.clock, lagSlot::wake));
         StatefulSetConfig set = config.statefulSet();
         if (set != null) {
             scheduler

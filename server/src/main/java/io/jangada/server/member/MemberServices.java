@@ -136,7 +136,7 @@ final class MemberServices implements AutoCloseable {
         MemberMetrics metrics = metrics(config, admission, walWriteLatency, peers);
         try {
             frontend =
-                    ClientFrontend.start(
+                    ClientRoutes.start(
                             config,
                             services,
                             admission,

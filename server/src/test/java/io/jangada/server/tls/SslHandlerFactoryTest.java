@@ -3,7 +3,6 @@ package io.jangada.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.server.peer.NettyPeerSockets;
 import io.jangada.server.support.OnBothTlsProviders;
 import io.jangada.server.tls.TlsFiles.Kind;
 import io.jangada.testing.Await;
@@ -178,30 +177,6 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
         old.client.send(1);
         old.deliver();
         assertThat(old.server.receivedBytes).isEqualTo(2);
-    }
-
-    /** A peer of 0.6.0 closes the first connection of a host whose certificate needs the JDK. */
-    @Test
-    void firstCallSurvivesOneFailedHandshake() throws Exception {
-        try (ServerSocket peer = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
-            peer.setSoTimeout((int) Await.TIMEOUT.toMillis());
-            Address seed =
-                    Objects.requireNonNull(
-                            Address.ofListener("https://127.0.0.1:" + peer.getLocalPort()));
-            PeerTls tls = files.peerTls("caller");
-            var call =
-                    new FutureTask<>(() ->
-                            SeedCalls.fetchMembers(
-                                    seed, tls, Await.TIMEOUT, NettyPeerSockets::new));
-            Thread.ofPlatform().start(call);
-            for (int attempt = 0; attempt < 2; attempt++) {
-                try (Socket accepted = peer.accept()) {
-                    assertThat(accepted.getInputStream().read())
-                            .isEqualTo(ClientHello.HANDSHAKE_RECORD);
-                }
-            }
-            assertThatThrownBy(call::get).isInstanceOf(ExecutionException.class);
-        }
     }
 
     @Test

@@ -172,7 +172,7 @@ final class KvWrite {
     }
 
     private void reportWithoutResponse(Result.Answer result) {
-        SessionRequest session = call.session();
+        SessionRequest session = SessionRequest.attachedTo(call);
         if (session != null) {
             responder.out.onError(session.responseUnavailable(result));
             return;

@@ -36,7 +36,7 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
 
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> out) {
-        SessionRequest session = CallContext.current().session();
+        SessionRequest session = SessionRequest.attachedTo(CallContext.current());
         long id =
                 request.getID() != 0
                         ? request.getID()

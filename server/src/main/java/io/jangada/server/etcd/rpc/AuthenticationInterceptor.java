@@ -68,12 +68,6 @@ public record AuthenticationInterceptor(
                     "grpc.health.v1.Health/Watch",
                     SessionInterceptor.CHECK);
 
-    /** Resolves the caller on each use, because a token can expire while a stream is open. */
-    @FunctionalInterface
-    interface CallerSource {
-        @Nullable Caller caller();
-    }
-
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
@@ -82,14 +76,14 @@ public record AuthenticationInterceptor(
         if (token == null && certificateAuth && !metadata.containsKey(CallContext.GATEWAY_MARKER)) {
             String name = commonName(context.sslSession());
             if (!name.isEmpty()) {
-                context.callerSource = () -> new Caller(name, auth.get().revision());
+                context.setCallerSource(() -> new Caller(name, auth.get().revision()));
             }
         }
         if (token != null && LocalTokens.isLocal(token) && auth.get().isEnabled()) {
             return startWithLocalToken(call, metadata, next, token);
         }
         if (token != null) {
-            context.callerSource = () -> tokens.caller(token);
+            context.setCallerSource(() -> tokens.caller(token));
             if (auth.get().isEnabled()
                     && tokens.caller(token) == null
                     && tokens.isAheadOfApplied(token)
@@ -121,11 +115,11 @@ public record AuthenticationInterceptor(
         if (issuedHere
                 && (LocalFallback.isBackupOrHash(method.getFullMethodName())
                         || isOpenByDefault(method))) {
-            context.callerSource = source;
+            context.setCallerSource(source);
             return next.startCall(call, metadata);
         }
         if (issuedHere && diskFull.getAsBoolean()) {
-            context.callerSource = source;
+            context.setCallerSource(source);
             return startAfterRead(
                     call,
                     failure ->
@@ -133,7 +127,7 @@ public record AuthenticationInterceptor(
                                     ? orInvalidToken(failure).reject(call)
                                     : next.startCall(call, metadata));
         }
-        context.callerSource = () -> null;
+        context.setCallerSource(() -> null);
         if (context.clientKind() == ClientKind.GO && !method.getType().clientSendsOneMessage()) {
             // An invalid token would end its watches. After this it logs in and opens a new stream.
             return EtcdError.reject(

@@ -31,10 +31,10 @@ public abstract class CallContext implements Executor {
     private static final ScopedValue<CallContext> CURRENT = ScopedValue.newInstance();
 
     /** Set on the event loop before the service sees the call. Blocking tasks also read it. */
-    volatile AuthenticationInterceptor.CallerSource callerSource = () -> Caller.ANONYMOUS;
+    private volatile CallerSource callerSource = () -> Caller.ANONYMOUS;
 
     /** Set on the event loop before the service sees the request. Password threads also read it. */
-    volatile @Nullable SessionRequest session;
+    private volatile @Nullable Object attachment;
 
     /**
      * Null unless slow requests are logged. Set on the event loop before the service sees the
@@ -66,6 +66,10 @@ public abstract class CallContext implements Executor {
      */
     public final String userName() {
         return userName;
+    }
+
+    public final void setCallerSource(CallerSource source) {
+        callerSource = source;
     }
 
     public final void setObserver(CallObserver callObserver) {
@@ -100,7 +104,7 @@ public abstract class CallContext implements Executor {
         timer = callTimer;
     }
 
-    final @Nullable RequestTimer timer() {
+    public final @Nullable RequestTimer timer() {
         return timer;
     }
 
@@ -116,7 +120,7 @@ public abstract class CallContext implements Executor {
      * Runs {@code submit}, and lets the node report the phases of the proposal or read that it
      * makes.
      */
-    final void submitToNode(Runnable submit) {
+    public final void submitToNode(Runnable submit) {
         RequestTimer current = timer;
         if (current == null) {
             submit.run();
@@ -142,9 +146,14 @@ public abstract class CallContext implements Executor {
         return Objects.requireNonNullElse(callerOrNull(), Caller.ANONYMOUS);
     }
 
-    /** Returns the call's request in a client session, or null if it has no session headers. */
-    public @Nullable SessionRequest session() {
-        return session;
+    /** Keeps one object of an interceptor for the service. The transports do not read it. */
+    public final void attach(Object value) {
+        attachment = value;
+    }
+
+    /** Returns the object of {@link #attach}, or null. */
+    public final @Nullable Object attachment() {
+        return attachment;
     }
 
     /**

@@ -93,7 +93,7 @@ final class Proposal {
 
     /** Proposes {@code entry}, in the call's session if it has one. */
     void submit(Caller caller, Bytes entry, StateDemand demand) {
-        SessionRequest session = call.session();
+        SessionRequest session = SessionRequest.attachedTo(call);
         if (session == null) {
             submitWithoutSession(entry, demand);
             return;
@@ -167,7 +167,7 @@ final class Proposal {
      * Ends a write that this member has no memory for, unless it is the retry of an applied one.
      */
     void refuse(Caller caller, io.grpc.Status error) {
-        if (call.session() == null) {
+        if (SessionRequest.attachedTo(call) == null) {
             fail(error);
         } else {
             shortage = error;

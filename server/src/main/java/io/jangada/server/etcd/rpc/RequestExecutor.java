@@ -221,7 +221,7 @@ public final class RequestExecutor {
             proposal.refuse(caller, tooLong);
             return;
         }
-        boolean inSession = proposal.call().session() != null;
+        boolean inSession = SessionRequest.attachedTo(proposal.call()) != null;
         proposal.submit(
                 caller,
                 replica.encode(caller, command),
@@ -290,7 +290,7 @@ public final class RequestExecutor {
      * passed that check, so the session table decides. An anonymous client never reaches the log.
      */
     private void reject(Proposal proposal, Caller caller, Refusal refusal) {
-        if (proposal.call().session() != null
+        if (SessionRequest.attachedTo(proposal.call()) != null
                 && RejectedRequest.canEncode(refusal)
                 && checkAuthenticated(caller) == null) {
             proposal.submit(caller, RejectedRequest.encode(refusal), StateDemand.NONE);

@@ -75,7 +75,7 @@ public final class SessionInterceptor implements ServerInterceptor {
         return new SimpleForwardingServerCallListener<>(next.startCall(call, metadata)) {
             @Override
             public void onMessage(Q request) {
-                context.session = SessionRequest.of(id, method, (MessageLite) request);
+                context.attach(SessionRequest.of(id, method, (MessageLite) request));
                 super.onMessage(request);
             }
         };

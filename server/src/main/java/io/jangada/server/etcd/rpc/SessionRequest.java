@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.rpc;
 
+import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.MessageLite;
@@ -54,6 +55,11 @@ public final class SessionRequest {
             throw new UncheckedIOException("cannot hash a request", impossible);
         }
         return new SessionRequest(id, sha256.digest(), request);
+    }
+
+    /** Returns the call's request in a client session, or null if it has no session headers. */
+    public static @Nullable SessionRequest attachedTo(CallContext call) {
+        return call.attachment() instanceof SessionRequest request ? request : null;
     }
 
     /** A fast hash of a password in the log would be much easier to guess than its bcrypt hash. */

@@ -1,5 +1,7 @@
 package io.jangada.server.etcd.state;
 
+import java.util.Objects;
+import io.jangada.server.admission.RequestErrors;
 import com.google.common.base.CaseFormat;
 
 import io.grpc.Metadata;
@@ -20,7 +22,7 @@ public enum EtcdError {
     KEY_NOT_FOUND(Status.Code.INVALID_ARGUMENT, "key not found"),
     VALUE_PROVIDED(Status.Code.INVALID_ARGUMENT, "value is provided"),
     LEASE_PROVIDED(Status.Code.INVALID_ARGUMENT, "lease is provided"),
-    TOO_MANY_OPERATIONS(Status.Code.INVALID_ARGUMENT, "too many operations in txn request"),
+    TOO_MANY_OPERATIONS(RequestErrors.TOO_MANY_OPERATIONS),
     DUPLICATE_KEY(Status.Code.INVALID_ARGUMENT, "duplicate key given in txn request"),
     INVALID_SORT_OPTION(Status.Code.INVALID_ARGUMENT, "invalid sort option"),
     INVALID_COMPARE(Status.Code.INVALID_ARGUMENT, "invalid compare in txn request"),
@@ -35,7 +37,7 @@ public enum EtcdError {
     LEASE_EXISTS(Status.Code.FAILED_PRECONDITION, "lease already exists"),
     LEASE_TTL_TOO_LARGE(Status.Code.OUT_OF_RANGE, "too large lease TTL"),
     NO_SPACE(Status.Code.RESOURCE_EXHAUSTED, "mvcc: database space exceeded"),
-    TOO_MANY_REQUESTS(Status.Code.RESOURCE_EXHAUSTED, "too many requests"),
+    TOO_MANY_REQUESTS(RequestErrors.TOO_MANY_REQUESTS),
     COMPACTED(Status.Code.OUT_OF_RANGE, "mvcc: required revision has been compacted"),
     FUTURE_REVISION(Status.Code.OUT_OF_RANGE, "mvcc: required revision is a future revision"),
     USER_EMPTY(Status.Code.INVALID_ARGUMENT, "user name is empty"),
@@ -95,7 +97,7 @@ public enum EtcdError {
     CORRUPT(Status.Code.DATA_LOSS, "corrupt cluster"),
     NO_LEADER(Status.Code.UNAVAILABLE, "no leader"),
     /** Not in etcd. Clients repeat even a write after it, so the call must have had no effect. */
-    BEHIND(Status.Code.UNAVAILABLE, "this member is behind, nothing was done"),
+    BEHIND(Status.UNAVAILABLE.withDescription(RequestErrors.BEHIND_TEXT).asRuntimeException()),
     NOT_LEADER(Status.Code.FAILED_PRECONDITION, "not leader"),
     BAD_TRANSFEREE(Status.Code.FAILED_PRECONDITION, "bad leader transferee"),
     /** etcd also uses the code {@code UNKNOWN} here. */
@@ -115,8 +117,12 @@ public enum EtcdError {
     private final StatusRuntimeException exception;
 
     EtcdError(Status.Code code, String text) {
-        this.text = "etcdserver: " + text;
-        this.exception = code.toStatus().withDescription(this.text).asRuntimeException();
+        this(code.toStatus().withDescription("etcdserver: " + text).asRuntimeException());
+    }
+
+    EtcdError(StatusRuntimeException exception) {
+        this.text = Objects.requireNonNull(exception.getStatus().getDescription());
+        this.exception = exception;
     }
 
     /** Returns the text, including the prefix {@code etcdserver: }. */
@@ -179,13 +185,5 @@ public enum EtcdError {
         String code =
                 CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.UPPER_CAMEL, status.getCode().name());
         return "rpc error: code = " + code + " desc = " + status.getDescription();
-    }
-
-    /**
-     * Returns the status with which etcd's gRPC server rejects a message above its receive limit.
-     */
-    public static Status overReceiveLimit(long size, int limit) {
-        return Status.RESOURCE_EXHAUSTED.withDescription(
-                "grpc: received message larger than max (" + size + " vs. " + limit + ")");
     }
 }

@@ -1,4 +1,4 @@
-package io.jangada.server.schedule;
+package io.jangada.node.internal.thread;
 
 import io.jangada.node.Clock;
 import io.jangada.node.Part;

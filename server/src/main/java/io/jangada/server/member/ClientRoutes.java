@@ -1,0 +1,165 @@
+package io.jangada.server.member;
+
+import io.jangada.server.frontend.ClientFrontend;
+import io.jangada.server.frontend.CorsPolicy;
+import io.jangada.server.frontend.Router;
+import io.grpc.ServerMethodDefinition;
+import io.jangada.server.admission.AdmissionController;
+import io.jangada.server.audit.AuditLog;
+import io.jangada.server.audit.RefusalAuditor;
+import io.jangada.server.config.HttpConfig;
+import io.jangada.server.config.MemberUrl;
+import io.jangada.server.config.ServerConfig;
+import io.jangada.server.config.StartupException;
+import io.jangada.server.console.ClusterStateReader;
+import io.jangada.server.console.ConsoleApi;
+import io.jangada.server.console.ConsoleRoutes;
+import io.jangada.server.etcd.Services;
+import io.jangada.server.etcd.state.ServerReadiness;
+import io.jangada.server.gateway.JsonGateway;
+import io.jangada.server.grpc.GrpcHandler;
+import io.jangada.server.http.ConnectionSteering;
+import io.jangada.server.http.ConnectionTable;
+import io.jangada.server.http.FileDescriptorBudget;
+import io.jangada.server.http.HttpHandler;
+import io.jangada.server.http.HttpServer;
+import io.jangada.server.http.RefusalListener;
+import io.jangada.server.http.RouteHandler;
+import io.jangada.server.memory.MemoryAccount;
+import io.jangada.server.tls.SslHandlerFactory;
+import io.jangada.tls.Tls;
+import io.jangada.transport.Address;
+import io.netty.handler.codec.http.HttpResponseStatus;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What a member serves on which client URL. gRPC and plain HTTP share the client URLs, unless HTTP
+ * has its own. Metrics and health can have additional URLs.
+ */
+final class ClientRoutes {
+    private ClientRoutes() {}
+
+    /** Binds all client ports and starts serving. */
+    static ClientFrontend start(
+            ServerConfig config,
+            Services services,
+            AdmissionController admission,
+            Map<String, RouteHandler> healthEndpoints,
+            ClusterStateReader.Sources consoleSources)
+            throws StartupException {
+        JsonGateway gateway = new JsonGateway(services.definitions(), config.receiveBytesMax());
+        RouteHandler console =
+                config.http().consoleEnabled()
+                        ? ConsoleApi.routes(
+                                consoleSources,
+                                services,
+                                gateway,
+                                config.http().gatewayEnabled(),
+                                config.http().consoleCertificateLogin())
+                        : null;
+        Router http = plainHttpRoutes(config.http(), gateway, healthEndpoints, console);
+        List<MemberUrl> httpUrls = config.http().urls();
+        GrpcHandler grpc =
+                new GrpcHandler(
+                        services.definitions(),
+                        config.receiveBytesMax(),
+                        admission,
+                        httpUrls.isEmpty() ? http : new Router(Map.of()));
+        ServerReadiness readiness = services.executor().replica().readiness();
+        ConnectionSteering steering =
+                new ConnectionSteering(readiness::turnsClientsAway, readiness::isStarting);
+        AuditLog audit = services.audit();
+        RefusalListener refusals =
+                audit == null
+                        ? RefusalListener.NONE
+                        : new RefusalAuditor(audit, path -> methodAt(path, grpc, gateway));
+        ClientFrontend frontend =
+                new ClientFrontend(services.executor().memory(), config.security().clients(), refusals);
+        try {
+            serve(frontend, config, "listen-client-urls", config.listenClientUrls(), grpc, steering);
+            serve(frontend, config, "listen-client-http-urls", httpUrls, http, ConnectionSteering.NONE);
+            serve(frontend, config, 
+                    "listen-metrics-urls",
+                    config.listenMetricsUrls(),
+                    new Router(healthEndpoints),
+                    ConnectionSteering.NONE);
+        } catch (StartupException refused) {
+            frontend.close();
+            throw refused;
+        }
+        return frontend;
+    }
+
+    /** Returns the name of the method at a path of gRPC, of the gateway or of the console. */
+    private static @Nullable String methodAt(String path, GrpcHandler grpc, JsonGateway gateway) {
+        if (grpc.hasMethodAt(path)) {
+            return path.substring(1);
+        }
+        String consoleApi = ConsoleRoutes.PATH + "/api/";
+        ServerMethodDefinition<?, ?> method =
+                gateway.methodAt(
+                        path.startsWith(consoleApi)
+                                ? "/v3/" + path.substring(consoleApi.length())
+                                : path);
+        return method == null ? null : method.getMethodDescriptor().getFullMethodName();
+    }
+
+    /**
+     * Returns the health endpoints and the JSON gateway behind the CORS policy, and the console.
+     */
+    private static Router plainHttpRoutes(
+            HttpConfig settings,
+            JsonGateway gateway,
+            Map<String, RouteHandler> healthEndpoints,
+            @Nullable RouteHandler console) {
+        Map<String, RouteHandler> routes = new HashMap<>(healthEndpoints);
+        if (settings.gatewayEnabled()) {
+            RouteHandler json = gateway.withWebSockets();
+            routes.put("/v3/*", json);
+            routes.put("/v3beta/*", json);
+        }
+        // The root has no content, but load balancers send OPTIONS to it as a health check.
+        routes.put("/", (exchange, _) -> exchange.respond(HttpResponseStatus.NOT_FOUND));
+        CorsPolicy cors = new CorsPolicy(settings.allowedOrigins(), settings.allowedHosts());
+        routes.replaceAll((_, route) -> cors.decorate(route));
+        if (console != null) {
+            routes.put(ConsoleRoutes.PATH, cors.restrictHosts(console));
+            routes.put(ConsoleRoutes.PATH + "/*", cors.restrictHosts(console));
+        }
+        return new Router(routes);
+    }
+
+    private static void serve(
+            ClientFrontend frontend, ServerConfig config, String flag, List<MemberUrl> urls, HttpHandler handler, ConnectionSteering steering)
+            throws StartupException {
+        if (urls.isEmpty()) {
+            return;
+        }
+        List<ClientFrontend.Listener> listeners = new ArrayList<>();
+        for (MemberUrl url : urls) {
+            listeners.add(new ClientFrontend.Listener(url.prepareToListen(flag), url.isTls()));
+        }
+        HttpServer.Settings settings = new HttpServer.Settings(
+                                FileDescriptorBudget.clientConnectionsMax(
+                                        config.clientServerCount()),
+                                config.streamsMax(),
+                                config.keepaliveInterval(),
+                                steering);
+        try {
+            frontend.serve(listeners, settings, handler);
+        } catch (IOException failed) {
+            throw new StartupException("cannot listen on " + MemberUrl.join(urls), failed);
+        }
+    }
+}
