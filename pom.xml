@@ -123,6 +123,7 @@
       <dependency><groupId>io.jangada</groupId><artifactId>examples</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>backup</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.jangada</groupId><artifactId>frontend</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>simtools</artifactId><version>${project.version}</version></dependency>
@@ -364,6 +365,7 @@
         <module>playground</module>
         <module>backup</module>
         <module>simtools</module>
+        <module>frontend</module>
         <module>server</module>
         <module>e2e</module>
         <module>bench</module>

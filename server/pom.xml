@@ -34,24 +34,11 @@
       </exclusions>
     </dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>backup</artifactId></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>frontend</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>api</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>tls</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>web</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-classes</artifactId></dependency>
-    <!-- Without the exclusions, each of these would bring the libraries of all five platforms. -->
-    <dependency>
-      <groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
@@ -93,7 +80,7 @@
             <phase>generate-test-sources</phase>
             <goals><goal>add-test-source</goal></goals>
             <configuration>
-              <sources><source>../testing/src/test/tls</source><source>../testing/src/test/backup</source><source>../testing/src/test/server</source></sources>
+              <sources><source>../testing/src/test/tls</source><source>../testing/src/test/backup</source><source>../testing/src/test/frontend</source><source>../testing/src/test/server</source></sources>
             </configuration>
           </execution>
         </executions>

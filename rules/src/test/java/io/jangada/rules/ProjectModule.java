@@ -33,6 +33,7 @@ enum ProjectModule {
     WEB,
     PLAYGROUND,
     BACKUP,
+    FRONTEND,
     SERVER,
     BENCH,
     SIM,
@@ -57,7 +58,8 @@ enum ProjectModule {
             case EXAMPLES -> Set.of(EMBEDDED, CLIENT);
             case CLIENT -> Set.of(API, TLS);
             case BACKUP -> Set.of(DATABASE, EMBEDDED, API);
-            case SERVER -> Set.of(BACKUP, ROCKSDB, WEB);
+            case FRONTEND -> Set.of(KV, TRANSPORT, API, TLS);
+            case SERVER -> Set.of(BACKUP, FRONTEND, ROCKSDB, WEB);
             case PLAYGROUND -> Set.of(SIM, WEB);
             case BENCH -> Set.of(SERVER, CLIENT);
             case SIM -> Set.of(DATABASE, CLIENT);

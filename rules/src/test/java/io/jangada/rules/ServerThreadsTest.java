@@ -15,7 +15,7 @@ final class ServerThreadsTest {
                 List.of(
                         "server.schedule.Scheduler",
                         // Pools that serve calls.
-                        "server.http.HttpServer",
+                        "frontend.http.HttpServer",
                         "server.etcd.auth.PasswordHasher",
                         "server.etcd.rpc.StoreReaders",
                         "server.etcd.watch.WatchDispatcher",
@@ -26,7 +26,7 @@ final class ServerThreadsTest {
                         "server.console.PeerReports",
                         "server.etcd.maintenance.MaintenanceService",
                         "server.etcd.session.SessionService",
-                        "server.streaming.PieceWriter",
+                        "frontend.streaming.PieceWriter",
                         // Threads of the process, which precede or outlive a member.
                         "server.cli.ServerCommand",
                         "server.datadir.StoreDirectory",
@@ -34,7 +34,7 @@ final class ServerThreadsTest {
                         "server.legacy.LegacyHeap",
                         "server.member.MemberSupervisor",
                         "server.member.OutOfMemoryGuard",
-                        "server.memory.JvmRestart",
+                        "frontend.memory.JvmRestart",
                         "server.systemd.SystemdNotifier",
                         // Other commands.
                         "server.cli.DemoCommand",
@@ -45,7 +45,8 @@ final class ServerThreadsTest {
         ArchRule rule =
                 ArchitectureRules.noThreadsExcept(
                         Set.copyOf(starters.stream().map("io.jangada."::concat).toList()));
-        for (ProjectModule module : List.of(ProjectModule.BACKUP, ProjectModule.SERVER)) {
+        for (ProjectModule module :
+                List.of(ProjectModule.BACKUP, ProjectModule.FRONTEND, ProjectModule.SERVER)) {
             rule.check(module.classes());
         }
     }

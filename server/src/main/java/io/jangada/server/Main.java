@@ -1,5 +1,6 @@
 package io.jangada.server;
 
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.cli.BackupCommand;
 import io.jangada.server.cli.CertificatesCommand;
 import io.jangada.server.cli.DemoCommand;
@@ -14,7 +15,6 @@ import io.jangada.server.cli.VerifyCommand;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.member.ProcessTerminator;
-import io.jangada.server.memory.MemoryBudget;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import picocli.CommandLine;

@@ -1,5 +1,6 @@
 package io.jangada.server;
 
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.cli.ServerCommand;
 import io.jangada.server.cli.ServerOutput;
 import io.jangada.server.config.Flags;
@@ -8,7 +9,6 @@ import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.datadir.ServerEnvironment;
 import io.jangada.server.member.MemberServer;
 import io.jangada.server.member.ProcessTerminator;
-import io.jangada.server.memory.MemoryBudget;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,17 +1,13 @@
 /**
  * The server process. Start at {@link io.jangada.server.Main}, then read {@code
  * config.ServerConfig} (the settings), {@code member.MemberServer} (the order of start and
- * shutdown) and {@code frontend.ClientFrontend} (the client ports).
+ * shutdown) and {@code member.ClientRoutes} (what each client port serves).
  *
  * <ul>
  *   <li>{@link io.jangada.server.cli}: the commands, including the offline tools
  *   <li>{@link io.jangada.server.config}: flags and the configuration file
  *   <li>{@link io.jangada.server.member}: wires, starts and stops one member
  *   <li>{@link io.jangada.server.datadir}: the data directory
- *   <li>{@link io.jangada.server.frontend} and {@link io.jangada.server.http}: the client ports
- *   <li>{@link io.jangada.server.admission}: overload protection
- *   <li>{@link io.jangada.server.grpc}: gRPC on those ports
- *   <li>{@link io.jangada.server.gateway}: the JSON gateway
  *   <li>{@link io.jangada.server.etcd}: the etcd v3 services
  *   <li>{@link io.jangada.server.monitor}, {@link io.jangada.server.metrics} and {@link
  *       io.jangada.server.log}: health endpoints, metrics and logging

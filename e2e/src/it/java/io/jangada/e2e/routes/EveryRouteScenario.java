@@ -17,9 +17,9 @@ import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.api.etcdserverpb.LeaseRevokeRequest;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.e2e.support.MetricsScraper;
-import io.jangada.server.admission.RequestCost;
-import io.jangada.server.http.Transfer;
-import io.jangada.server.memory.MemoryKind;
+import io.jangada.frontend.admission.RequestCost;
+import io.jangada.frontend.http.Transfer;
+import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.testing.Await;
 
 import java.time.Duration;

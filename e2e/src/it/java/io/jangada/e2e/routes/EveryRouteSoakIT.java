@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.MemoryCgroup;
-import io.jangada.server.memory.MemoryBudget;
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.simtools.RealProcessRow;
 
 import org.junit.jupiter.api.Tag;

@@ -13,9 +13,9 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.BlockingClientCall;
+import io.jangada.frontend.gateway.GatewayRouteTable;
 import io.jangada.server.console.ConsoleRouteTable;
 import io.jangada.server.console.ConsoleRoutes;
-import io.jangada.server.gateway.GatewayRouteTable;
 import io.jangada.server.monitor.HealthEndpoints;
 import io.jangada.testing.Await;
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.MetricsScraper;
 import io.jangada.e2e.support.TestProcess;
-import io.jangada.server.memory.MemoryBudget;
-import io.jangada.server.memory.MemoryKind;
+import io.jangada.frontend.memory.MemoryBudget;
+import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.testing.FreePorts;
 
 import java.io.IOException;

@@ -18,7 +18,7 @@ import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
-import io.jangada.server.admission.ProposalQueue;
+import io.jangada.frontend.admission.ProposalQueue;
 import io.jangada.testing.Await;
 
 import org.jspecify.annotations.Nullable;

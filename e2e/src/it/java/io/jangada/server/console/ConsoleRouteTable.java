@@ -1,6 +1,6 @@
 package io.jangada.server.console;
 
-import io.jangada.server.gateway.GatewayRouteTable;
+import io.jangada.frontend.gateway.GatewayRouteTable;
 
 import java.util.Map;
 import java.util.TreeMap;

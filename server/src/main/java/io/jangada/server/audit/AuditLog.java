@@ -4,11 +4,11 @@ import com.google.common.primitives.Bytes;
 import com.google.common.util.concurrent.Uninterruptibles;
 
 import io.grpc.Status;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.memory.Reservation;
 import io.jangada.server.config.AuditConfig;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.memory.Reservation;
 import io.jangada.server.metrics.PrometheusWriter;
 
 import org.jspecify.annotations.Nullable;

@@ -7,9 +7,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.jangada.api.etcdserverpb.AuthenticateRequest;
 import io.jangada.api.etcdserverpb.ResponseHeader;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.CallObserver;
 import io.jangada.kv.Result;
-import io.jangada.server.etcd.rpc.CallContext;
-import io.jangada.server.etcd.rpc.CallObserver;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.jangada.server.audit;
 
 import io.grpc.Status;
-import io.jangada.server.http.HttpExchange;
-import io.jangada.server.http.RefusalListener;
-import io.jangada.server.http.RequestTarget;
+import io.jangada.frontend.http.HttpExchange;
+import io.jangada.frontend.http.RefusalListener;
+import io.jangada.frontend.http.RequestTarget;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2Headers;
 

@@ -46,7 +46,7 @@ import io.jangada.api.v3electionpb.ProclaimRequest;
 import io.jangada.api.v3electionpb.ResignRequest;
 import io.jangada.api.v3lockpb.LockRequest;
 import io.jangada.api.v3lockpb.UnlockRequest;
-import io.jangada.server.log.UserText;
+import io.jangada.frontend.log.UserText;
 
 import java.util.Base64;
 import java.util.List;

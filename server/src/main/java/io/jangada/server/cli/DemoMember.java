@@ -1,8 +1,8 @@
 package io.jangada.server.cli;
 
+import io.jangada.frontend.memory.HeapSizing;
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.memory.HeapSizing;
-import io.jangada.server.memory.MemoryBudget;
 
 import java.io.IOException;
 import java.net.HttpURLConnection;

@@ -1,5 +1,6 @@
 package io.jangada.server.cli;
 
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.config.Flag;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
@@ -15,7 +16,6 @@ import io.jangada.server.member.MemberHeap;
 import io.jangada.server.member.MemberSupervisor;
 import io.jangada.server.member.OutOfMemoryGuard;
 import io.jangada.server.member.ProcessTerminator;
-import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.systemd.SystemdNotifier;
 
 import picocli.CommandLine.Command;

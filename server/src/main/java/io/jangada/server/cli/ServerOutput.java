@@ -1,11 +1,10 @@
 package io.jangada.server.cli;
 
-import io.jangada.server.log.UserText;
+import io.jangada.frontend.log.UserText;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.LogSettings;
 import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.log.LogLine;
 import io.jangada.server.log.LoggingOutputStream;
 import io.jangada.server.member.Logging;
 

@@ -1,11 +1,11 @@
 package io.jangada.server.config;
 
 import io.jangada.database.internal.timer.AutoCompaction;
+import io.jangada.frontend.memory.HeapSizing;
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.node.Seed;
 import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.memory.HeapSizing;
-import io.jangada.server.memory.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
 

@@ -3,13 +3,13 @@ package io.jangada.server.config;
 import io.jangada.backup.BackupFormat;
 import io.jangada.database.consistency.CheckPolicy;
 import io.jangada.database.internal.timer.AutoCompaction;
+import io.jangada.frontend.memory.HeapSizing;
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.node.ReadMode;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.server.etcd.rpc.UserRateLimiter;
 import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcd.state.JwtTokens;
-import io.jangada.server.memory.HeapSizing;
-import io.jangada.server.memory.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
 

@@ -16,9 +16,9 @@ import static io.jangada.server.config.FlagType.signedCount;
 import static io.jangada.server.config.FlagType.strictInterval;
 import static io.jangada.server.config.FlagType.text;
 
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.server.memory.MemoryBudget;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,18 +4,18 @@ import com.google.protobuf.Struct;
 
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.node.VersionSupport;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.Services;
-import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.metrics.GrpcMetricsInterceptor;
 

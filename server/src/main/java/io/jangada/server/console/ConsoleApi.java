@@ -10,8 +10,8 @@ import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.jangadapb.ActivityGrpc;
 import io.jangada.api.jangadapb.AdminGrpc;
+import io.jangada.frontend.gateway.JsonGateway;
 import io.jangada.server.etcd.Services;
-import io.jangada.server.gateway.JsonGateway;
 
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.jangada.server.console;
 
-import io.jangada.server.http.HttpExchange;
-import io.jangada.server.http.RequestTarget;
-import io.jangada.server.http.RouteHandler;
+import io.jangada.frontend.http.HttpExchange;
+import io.jangada.frontend.http.RequestTarget;
+import io.jangada.frontend.http.RouteHandler;
 import io.jangada.web.SecurityHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;

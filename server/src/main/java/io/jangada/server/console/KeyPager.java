@@ -5,6 +5,7 @@ import com.google.protobuf.Value;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.jangada.frontend.call.CallContext;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Page;
@@ -13,7 +14,6 @@ import io.jangada.kv.Range;
 import io.jangada.kv.Span;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.Caller;
-import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.EtcdError;
 

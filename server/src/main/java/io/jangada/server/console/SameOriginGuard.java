@@ -1,6 +1,6 @@
 package io.jangada.server.console;
 
-import io.jangada.server.http.HttpExchange;
+import io.jangada.frontend.http.HttpExchange;
 import io.netty.handler.codec.http.HttpHeaderNames;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.jangada.server.console;
 
-import io.jangada.server.http.HttpExchange;
+import io.jangada.frontend.http.HttpExchange;
 import io.jangada.web.WebAsset;
 import io.jangada.web.WebAssets;
 import io.netty.buffer.Unpooled;

@@ -11,6 +11,8 @@ import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.embedded.internal.offline.ForcedCluster;
+import io.jangada.frontend.memory.MemoryBudget;
+import io.jangada.frontend.memory.RaftShare;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.NewCluster;
 import io.jangada.node.storage.Opening;
@@ -21,8 +23,6 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.config.StatefulSetConfig;
 import io.jangada.server.kubernetes.ClusterEntry;
-import io.jangada.server.memory.MemoryBudget;
-import io.jangada.server.memory.RaftShare;
 import io.jangada.transport.Addresses;
 import io.jangada.transport.Joining;
 

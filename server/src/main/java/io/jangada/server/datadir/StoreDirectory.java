@@ -2,6 +2,7 @@ package io.jangada.server.datadir;
 
 import io.jangada.database.DurableDatabase;
 import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.internal.driver.CommitHint;
@@ -15,7 +16,6 @@ import io.jangada.rocksdb.RocksDbDirectory;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.legacy.ConversionLog;
-import io.jangada.server.memory.MemoryBudget;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;

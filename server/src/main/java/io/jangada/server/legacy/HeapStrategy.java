@@ -1,5 +1,9 @@
 package io.jangada.server.legacy;
 
+import io.jangada.frontend.memory.HeapCost;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.streaming.MessageLayout;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Store;
@@ -8,10 +12,6 @@ import io.jangada.server.etcd.state.ResultMemory;
 import io.jangada.server.etcd.state.ResultSizeLimits;
 import io.jangada.server.etcd.state.StoreStrategy;
 import io.jangada.server.etcd.state.WriteBudgets;
-import io.jangada.server.memory.HeapCost;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.streaming.MessageLayout;
 
 import java.nio.file.Path;
 import java.util.OptionalLong;

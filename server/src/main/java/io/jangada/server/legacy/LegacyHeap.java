@@ -2,12 +2,12 @@ package io.jangada.server.legacy;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 
+import io.jangada.frontend.memory.HeapSizing;
+import io.jangada.frontend.memory.MemoryBudget;
+import io.jangada.frontend.memory.MemoryBudget.HeapSource;
 import io.jangada.kv.Store;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Node;
-import io.jangada.server.memory.HeapSizing;
-import io.jangada.server.memory.MemoryBudget;
-import io.jangada.server.memory.MemoryBudget.HeapSource;
 
 import java.lang.System.Logger.Level;
 import java.lang.management.ManagementFactory;

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 
 import com.google.gson.JsonObject;
 
+import io.jangada.frontend.log.UserText;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.HexFormat;
 import java.util.Locale;
 
 /**
@@ -79,7 +79,8 @@ public record LogLine(
 
     /** The line in UTF-8, with its line feed. */
     public byte[] encode(boolean json) {
-        return (UserText.escaped(json ? json() : console()) + "\n").getBytes(StandardCharsets.UTF_8);
+        return (UserText.escaped(json ? json() : console()) + "\n")
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     private String console() {

@@ -3,6 +3,7 @@ package io.jangada.server.member;
 import io.jangada.node.NodeListener;
 import io.jangada.node.Outcome;
 import io.jangada.node.Part;
+import io.jangada.node.internal.thread.CoalescingTimer;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.MemberUrl;
@@ -12,7 +13,6 @@ import io.jangada.server.etcd.state.MemberAttributes;
 import io.jangada.server.etcd.state.PublishAttributes;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.StoreEventLog;
-import io.jangada.node.internal.thread.CoalescingTimer;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -1,10 +1,18 @@
 package io.jangada.server.member;
 
-import io.jangada.server.frontend.ClientFrontend;
-import io.jangada.server.frontend.CorsPolicy;
-import io.jangada.server.frontend.Router;
 import io.grpc.ServerMethodDefinition;
-import io.jangada.server.admission.AdmissionController;
+import io.jangada.frontend.ClientFrontend;
+import io.jangada.frontend.CorsPolicy;
+import io.jangada.frontend.Router;
+import io.jangada.frontend.admission.AdmissionController;
+import io.jangada.frontend.gateway.JsonGateway;
+import io.jangada.frontend.grpc.GrpcHandler;
+import io.jangada.frontend.http.ConnectionSteering;
+import io.jangada.frontend.http.FileDescriptorBudget;
+import io.jangada.frontend.http.HttpHandler;
+import io.jangada.frontend.http.HttpServer;
+import io.jangada.frontend.http.RefusalListener;
+import io.jangada.frontend.http.RouteHandler;
 import io.jangada.server.audit.AuditLog;
 import io.jangada.server.audit.RefusalAuditor;
 import io.jangada.server.config.HttpConfig;
@@ -16,28 +24,11 @@ import io.jangada.server.console.ConsoleApi;
 import io.jangada.server.console.ConsoleRoutes;
 import io.jangada.server.etcd.Services;
 import io.jangada.server.etcd.state.ServerReadiness;
-import io.jangada.server.gateway.JsonGateway;
-import io.jangada.server.grpc.GrpcHandler;
-import io.jangada.server.http.ConnectionSteering;
-import io.jangada.server.http.ConnectionTable;
-import io.jangada.server.http.FileDescriptorBudget;
-import io.jangada.server.http.HttpHandler;
-import io.jangada.server.http.HttpServer;
-import io.jangada.server.http.RefusalListener;
-import io.jangada.server.http.RouteHandler;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.tls.SslHandlerFactory;
-import io.jangada.tls.Tls;
-import io.jangada.transport.Address;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
-import java.net.UnixDomainSocketAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -85,11 +76,26 @@ final class ClientRoutes {
                         ? RefusalListener.NONE
                         : new RefusalAuditor(audit, path -> methodAt(path, grpc, gateway));
         ClientFrontend frontend =
-                new ClientFrontend(services.executor().memory(), config.security().clients(), refusals);
+                new ClientFrontend(
+                        services.executor().memory(), config.security().clients(), refusals);
         try {
-            serve(frontend, config, "listen-client-urls", config.listenClientUrls(), grpc, steering);
-            serve(frontend, config, "listen-client-http-urls", httpUrls, http, ConnectionSteering.NONE);
-            serve(frontend, config, 
+            serve(
+                    frontend,
+                    config,
+                    "listen-client-urls",
+                    config.listenClientUrls(),
+                    grpc,
+                    steering);
+            serve(
+                    frontend,
+                    config,
+                    "listen-client-http-urls",
+                    httpUrls,
+                    http,
+                    ConnectionSteering.NONE);
+            serve(
+                    frontend,
+                    config,
                     "listen-metrics-urls",
                     config.listenMetricsUrls(),
                     new Router(healthEndpoints),
@@ -141,7 +147,12 @@ final class ClientRoutes {
     }
 
     private static void serve(
-            ClientFrontend frontend, ServerConfig config, String flag, List<MemberUrl> urls, HttpHandler handler, ConnectionSteering steering)
+            ClientFrontend frontend,
+            ServerConfig config,
+            String flag,
+            List<MemberUrl> urls,
+            HttpHandler handler,
+            ConnectionSteering steering)
             throws StartupException {
         if (urls.isEmpty()) {
             return;
@@ -150,12 +161,12 @@ final class ClientRoutes {
         for (MemberUrl url : urls) {
             listeners.add(new ClientFrontend.Listener(url.prepareToListen(flag), url.isTls()));
         }
-        HttpServer.Settings settings = new HttpServer.Settings(
-                                FileDescriptorBudget.clientConnectionsMax(
-                                        config.clientServerCount()),
-                                config.streamsMax(),
-                                config.keepaliveInterval(),
-                                steering);
+        HttpServer.Settings settings =
+                new HttpServer.Settings(
+                        FileDescriptorBudget.clientConnectionsMax(config.clientServerCount()),
+                        config.streamsMax(),
+                        config.keepaliveInterval(),
+                        steering);
         try {
             frontend.serve(listeners, settings, handler);
         } catch (IOException failed) {

@@ -2,16 +2,16 @@ package io.jangada.server.member;
 
 import io.jangada.database.internal.timer.AutoCompaction;
 import io.jangada.database.internal.timer.LeaseTimer;
+import io.jangada.frontend.admission.AdmissionController;
+import io.jangada.frontend.http.EventLoops;
 import io.jangada.node.Clock;
 import io.jangada.node.Node;
 import io.jangada.node.Part;
 import io.jangada.node.Stop;
-import io.jangada.server.admission.AdmissionController;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StatefulSetConfig;
 import io.jangada.server.datadir.StoreScrubber;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.http.EventLoops;
 import io.jangada.server.kubernetes.MembershipReconciler;
 import io.jangada.server.schedule.Scheduler;
 

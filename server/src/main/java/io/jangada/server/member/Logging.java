@@ -42,7 +42,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     static final String JANGADA_LOGGER = "io.jangada";
 
     /** Their notes, such as the choice of a provider, are of no use in the output of a tool. */
-    private static final String TLS_LOGGERS = "io.jangada.server.tls.";
+    private static final String TLS_LOGGERS = "io.jangada.frontend.tls.";
 
     private static final int HELD_EVENTS_MAX = 1024;
     private static final Queue<ILoggingEvent> HELD = new ArrayBlockingQueue<>(HELD_EVENTS_MAX);

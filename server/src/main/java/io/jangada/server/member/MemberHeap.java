@@ -1,14 +1,14 @@
 package io.jangada.server.member;
 
+import io.jangada.frontend.memory.HeapSizing;
+import io.jangada.frontend.memory.JvmRestart;
+import io.jangada.frontend.memory.MemoryBudget;
+import io.jangada.frontend.memory.MemoryBudget.HeapSource;
 import io.jangada.node.ClusterVersion;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.datadir.StoreDirectory;
 import io.jangada.server.legacy.LegacyHeap;
-import io.jangada.server.memory.HeapSizing;
-import io.jangada.server.memory.JvmRestart;
-import io.jangada.server.memory.MemoryBudget;
-import io.jangada.server.memory.MemoryBudget.HeapSource;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import java.io.IOException;

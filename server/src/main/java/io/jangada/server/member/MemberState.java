@@ -4,6 +4,7 @@ import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Guard;
 import io.jangada.node.Clock;
@@ -28,7 +29,6 @@ import io.jangada.server.etcd.state.StoreEventLog;
 import io.jangada.server.etcd.state.TimeoutClassifier;
 import io.jangada.server.etcd.state.WriteBudgets;
 import io.jangada.server.etcd.watch.WatchDispatcher;
-import io.jangada.server.memory.MemoryAccount;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package io.jangada.server.member;
 
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.Stop;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ServerEnvironment;
 import io.jangada.server.datadir.StoreDirectory;
-import io.jangada.server.memory.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
 

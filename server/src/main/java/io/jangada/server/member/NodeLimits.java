@@ -1,9 +1,9 @@
 package io.jangada.server.member;
 
+import io.jangada.frontend.memory.MemoryBudget;
+import io.jangada.frontend.memory.RaftShare;
 import io.jangada.node.Config;
 import io.jangada.raft.Settings;
-import io.jangada.server.memory.MemoryBudget;
-import io.jangada.server.memory.RaftShare;
 import io.jangada.transport.TransportLimits;
 
 /** Fits the queues of the node and its transport into the {@link RaftShare}. */

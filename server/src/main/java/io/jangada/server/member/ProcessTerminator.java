@@ -1,9 +1,9 @@
 package io.jangada.server.member;
 
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.Stop;
 import io.jangada.server.log.OsErrorAdvice;
-import io.jangada.server.memory.MemoryBudget;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;

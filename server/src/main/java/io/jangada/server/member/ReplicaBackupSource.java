@@ -4,6 +4,9 @@ import io.jangada.backup.BackupFormat;
 import io.jangada.backup.BackupStream;
 import io.jangada.backup.archive.BackupSource;
 import io.jangada.embedded.internal.host.Host;
+import io.jangada.frontend.memory.ClientMemory;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.memory.Reservation;
 import io.jangada.node.Clock;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.Node;
@@ -14,9 +17,6 @@ import io.jangada.server.etcd.maintenance.BackupEncoder;
 import io.jangada.server.etcd.state.BackupPolicy;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ServerStateMachine.ServerSnapshot;
-import io.jangada.server.memory.ClientMemory;
-import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.memory.Reservation;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.jangada.server.member;
 
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.etcd.state.ReportedVersions;
-import io.jangada.server.memory.MemoryBudget;
 
 import java.lang.System.Logger.Level;
 import java.util.List;

@@ -11,8 +11,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.jangada.server.streaming.MessageBatch;
-import io.jangada.server.streaming.StreamedMessage;
+import io.jangada.frontend.streaming.MessageBatch;
+import io.jangada.frontend.streaming.StreamedMessage;
 
 import java.util.Collection;
 import java.util.HashMap;

@@ -2,15 +2,15 @@ package io.jangada.server.monitor;
 
 import com.google.gson.JsonPrimitive;
 
+import io.jangada.frontend.http.HttpExchange;
+import io.jangada.frontend.http.RequestTarget;
+import io.jangada.frontend.http.RouteHandler;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
-import io.jangada.server.http.HttpExchange;
-import io.jangada.server.http.RequestTarget;
-import io.jangada.server.http.RouteHandler;
 import io.jangada.server.metrics.PrometheusWriter;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;

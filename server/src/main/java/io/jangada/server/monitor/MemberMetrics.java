@@ -2,11 +2,11 @@ package io.jangada.server.monitor;
 
 import static io.jangada.server.metrics.PrometheusWriter.labels;
 
+import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.Stats;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
-import io.jangada.server.admission.AdmissionController;
 import io.jangada.server.etcd.session.SessionMetrics;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;

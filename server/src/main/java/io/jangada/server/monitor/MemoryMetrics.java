@@ -2,10 +2,10 @@ package io.jangada.server.monitor;
 
 import static io.jangada.server.metrics.PrometheusWriter.labels;
 
-import io.jangada.server.memory.HeapShare;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryBudget;
-import io.jangada.server.memory.MemoryKind;
+import io.jangada.frontend.memory.HeapShare;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryBudget;
+import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.server.metrics.PrometheusWriter;
 
 import java.util.function.LongSupplier;

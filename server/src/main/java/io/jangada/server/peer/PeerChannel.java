@@ -5,7 +5,7 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.jangada.server.http.EventLoops;
+import io.jangada.frontend.http.EventLoops;
 import io.jangada.transport.Address;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.HostResolver;

@@ -1,8 +1,8 @@
 package io.jangada.server.peer;
 
 import io.grpc.Status;
-import io.jangada.server.http.Http2Codec;
-import io.jangada.server.log.UserText;
+import io.jangada.frontend.http.Http2Codec;
+import io.jangada.frontend.log.UserText;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

@@ -3,11 +3,11 @@ package io.jangada.server.peer;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.memory.Reservation;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.ReportedVersions;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.memory.Reservation;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;

@@ -1,8 +1,8 @@
 package io.jangada.server.peer;
 
 import io.grpc.Status;
-import io.jangada.server.log.TlsHandshakeLog;
-import io.jangada.server.log.UserText;
+import io.jangada.frontend.log.TlsHandshakeLog;
+import io.jangada.frontend.log.UserText;
 import io.jangada.transport.internal.text.ExceptionMessages;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,7 +1,7 @@
 package io.jangada.server.peer;
 
 import io.grpc.Status;
-import io.jangada.server.http.Http2Codec;
+import io.jangada.frontend.http.Http2Codec;
 import io.jangada.transport.PeerSockets;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.netty.buffer.ByteBuf;

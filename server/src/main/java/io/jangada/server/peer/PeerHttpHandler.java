@@ -1,6 +1,6 @@
 package io.jangada.server.peer;
 
-import io.jangada.server.memory.Reservation;
+import io.jangada.frontend.memory.Reservation;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;

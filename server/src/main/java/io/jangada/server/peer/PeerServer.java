@@ -1,8 +1,8 @@
 package io.jangada.server.peer;
 
 import io.grpc.Server;
-import io.jangada.server.http.EventLoops;
-import io.jangada.server.tls.SslHandlerFactory;
+import io.jangada.frontend.http.EventLoops;
+import io.jangada.frontend.tls.SslHandlerFactory;
 import io.jangada.transport.Address;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.socket.GrpcSockets;

@@ -6,7 +6,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.jangada.server.http.Http2Codec;
+import io.jangada.frontend.http.Http2Codec;
 import io.jangada.transport.PeerSockets;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.TransportSockets;

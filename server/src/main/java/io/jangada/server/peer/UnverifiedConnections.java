@@ -1,6 +1,6 @@
 package io.jangada.server.peer;
 
-import io.jangada.server.memory.Reservation;
+import io.jangada.frontend.memory.Reservation;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

@@ -8,12 +8,12 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.RequestTimer;
+import io.jangada.frontend.log.UserText;
 import io.jangada.node.internal.timing.Phase;
 import io.jangada.server.audit.RequestSummary;
 import io.jangada.server.config.SlowRequestConfig;
-import io.jangada.server.etcd.rpc.CallContext;
-import io.jangada.server.etcd.rpc.RequestTimer;
-import io.jangada.server.log.UserText;
 import io.jangada.server.metrics.PrometheusWriter;
 
 import org.jspecify.annotations.Nullable;

@@ -7,8 +7,8 @@ import com.google.gson.JsonParser;
 
 import io.grpc.Status;
 import io.jangada.api.etcdserverpb.KVGrpc;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryKind;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.server.metrics.PrometheusWriter;
 import io.jangada.server.support.FakeCallContext;
 import io.jangada.testing.Await;

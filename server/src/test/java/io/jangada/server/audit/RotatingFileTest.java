@@ -3,10 +3,10 @@ package io.jangada.server.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.server.config.AuditConfig;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.support.TestHttpServer;
+import io.jangada.testing.frontend.TestHttpServer;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -2,7 +2,7 @@ package io.jangada.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.memory.MemoryBudget;
+import io.jangada.frontend.memory.MemoryBudget;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,9 +1,9 @@
 package io.jangada.server.datadir;
 
 import io.jangada.embedded.internal.host.Host;
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.support.TestMember;
 
 /** Opens a member's directory without starting the member. */

@@ -11,9 +11,9 @@ import io.grpc.stub.ServerCalls;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
-import io.jangada.server.http.HttpServer;
-import io.jangada.server.support.TestHttpServer;
+import io.jangada.frontend.http.HttpServer;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.frontend.TestHttpServer;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

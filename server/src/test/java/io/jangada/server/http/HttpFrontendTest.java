@@ -13,11 +13,11 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
+import io.jangada.frontend.CorsPolicy;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
-import io.jangada.server.frontend.CorsPolicy;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
 

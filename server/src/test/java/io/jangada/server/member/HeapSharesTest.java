@@ -2,16 +2,16 @@ package io.jangada.server.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.frontend.admission.RequestCost;
+import io.jangada.frontend.memory.HeapShare;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryBudget;
+import io.jangada.frontend.memory.MemoryBudget.HeapSource;
+import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.node.Config;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
-import io.jangada.server.admission.RequestCost;
-import io.jangada.server.memory.HeapShare;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryBudget;
-import io.jangada.server.memory.MemoryBudget.HeapSource;
-import io.jangada.server.memory.MemoryKind;
 import io.jangada.transport.TransportLimits;
 
 import org.junit.jupiter.api.Test;

@@ -22,7 +22,7 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.StatusRequest;
-import io.jangada.server.memory.MemoryBudget;
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.TestMember;

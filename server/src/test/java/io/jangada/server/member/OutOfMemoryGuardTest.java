@@ -2,8 +2,8 @@ package io.jangada.server.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.config.LogSettings;
-import io.jangada.server.memory.MemoryBudget;
 import io.netty.util.concurrent.DefaultEventExecutor;
 
 import org.junit.jupiter.api.io.TempDir;

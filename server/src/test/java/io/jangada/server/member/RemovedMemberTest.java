@@ -7,11 +7,11 @@ import io.jangada.api.etcdserverpb.ClusterGrpc;
 import io.jangada.api.etcdserverpb.MemberAddRequest;
 import io.jangada.api.etcdserverpb.MemberListRequest;
 import io.jangada.api.etcdserverpb.MemberRemoveRequest;
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.node.Stop;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
-import io.jangada.server.memory.MemoryBudget;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
 

@@ -2,6 +2,8 @@ package io.jangada.server.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.frontend.memory.HeapSizing;
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.legacy.LegacyHeap;
 
 import org.junit.jupiter.params.ParameterizedTest;

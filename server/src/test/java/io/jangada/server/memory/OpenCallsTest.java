@@ -23,6 +23,9 @@ import io.jangada.api.v3electionpb.CampaignRequest;
 import io.jangada.api.v3electionpb.ElectionGrpc;
 import io.jangada.api.v3electionpb.LeaderRequest;
 import io.jangada.api.v3electionpb.LeaderResponse;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.memory.Reservation;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 

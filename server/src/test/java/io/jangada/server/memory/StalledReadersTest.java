@@ -12,6 +12,7 @@ import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.mvccpb.KeyValue;
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.support.GuardedEngine;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.RawHttp2Client;

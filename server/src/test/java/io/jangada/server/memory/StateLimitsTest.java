@@ -7,6 +7,7 @@ import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.AuthRoleAddRequest;
 import io.jangada.api.etcdserverpb.AuthRoleDeleteRequest;
 import io.jangada.api.etcdserverpb.PutRequest;
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.server.SessionCalls;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.memory.Reservation;
 import io.jangada.raft.ServerId;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.memory.Reservation;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerSockets;
 import io.jangada.transport.TransportLimits;

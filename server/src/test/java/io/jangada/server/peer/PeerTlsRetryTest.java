@@ -3,8 +3,8 @@ package io.jangada.server.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.server.support.OnBothTlsProviders;
 import io.jangada.testing.Await;
+import io.jangada.testing.frontend.OnBothTlsProviders;
 import io.jangada.testing.tls.TestCertificates;
 import io.jangada.tls.Demands;
 import io.jangada.tls.Identity;
@@ -51,8 +51,7 @@ final class PeerTlsRetryTest extends OnBothTlsProviders {
             Thread.ofPlatform().start(call);
             for (int attempt = 0; attempt < 2; attempt++) {
                 try (Socket accepted = peer.accept()) {
-                    assertThat(accepted.getInputStream().read())
-                            .isEqualTo(HANDSHAKE_RECORD);
+                    assertThat(accepted.getInputStream().read()).isEqualTo(HANDSHAKE_RECORD);
                 }
             }
             assertThatThrownBy(call::get).isInstanceOf(ExecutionException.class);
@@ -63,6 +62,7 @@ final class PeerTlsRetryTest extends OnBothTlsProviders {
         TestCertificates certificates = new TestCertificates(folder).member("db");
         Identity identity = Identity.of(certificates.file("db.crt"), certificates.file("db.key"));
         Trust trust = Trust.of(certificates.file("ca.crt"), null, Demands.NONE);
-        return new PeerTls(identity, identity, trust, true, Tls.PROTOCOLS, List.of(), Names::covers);
+        return new PeerTls(
+                identity, identity, trust, true, Tls.PROTOCOLS, List.of(), Names::covers);
     }
 }

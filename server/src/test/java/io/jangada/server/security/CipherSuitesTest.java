@@ -6,8 +6,8 @@ import io.jangada.client.Client;
 import io.jangada.server.config.CipherFlags;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.support.OnBothTlsProviders;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.frontend.OnBothTlsProviders;
 import io.jangada.testing.tls.TestCertificates;
 
 import org.junit.jupiter.api.Test;

@@ -12,9 +12,9 @@ import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
-import io.jangada.server.support.OnBothTlsProviders;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.FreePorts;
+import io.jangada.testing.frontend.OnBothTlsProviders;
 import io.jangada.testing.tls.TestCertificates;
 
 import org.junit.jupiter.api.BeforeEach;

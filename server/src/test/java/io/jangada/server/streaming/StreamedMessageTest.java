@@ -16,9 +16,12 @@ import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RangeStreamResponse;
 import io.jangada.api.mvccpb.KeyValue;
+import io.jangada.frontend.http.HttpServer;
+import io.jangada.frontend.streaming.JsonEncoding;
+import io.jangada.frontend.streaming.MessageLayout;
+import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.server.etcd.rpc.DeadlineInterceptor;
-import io.jangada.server.http.HttpServer;
-import io.jangada.server.support.TestHttpServer;
+import io.jangada.testing.frontend.TestHttpServer;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

@@ -1,8 +1,9 @@
 package io.jangada.server.support;
 
-import io.jangada.server.etcd.rpc.CallContext;
-import io.jangada.server.http.EventLoops;
-import io.jangada.server.memory.CallMemory;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.http.EventLoops;
+import io.jangada.frontend.memory.CallMemory;
+import io.jangada.testing.frontend.TestHttpServer;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,11 +2,11 @@ package io.jangada.server.support;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.frontend.http.EventLoops;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.NotCachedException;
 import io.jangada.kv.engine.StorageEngine;
-import io.jangada.server.http.EventLoops;
 import io.jangada.testing.Await;
 
 import java.lang.reflect.Field;

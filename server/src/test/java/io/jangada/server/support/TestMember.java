@@ -8,6 +8,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.jangada.client.Client;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Node;
 import io.jangada.node.storage.Limits;
@@ -21,8 +23,6 @@ import io.jangada.server.etcd.Services;
 import io.jangada.server.etcd.state.PublishAttributes;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.member.MemberServer;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryBudget;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 

@@ -11,9 +11,9 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.jangada.api.etcdserverpb.WatchGrpc;
-import io.jangada.server.etcd.rpc.CallContext;
-import io.jangada.server.streaming.MessageBatch;
-import io.jangada.server.streaming.StreamedMessage;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.streaming.MessageBatch;
+import io.jangada.frontend.streaming.StreamedMessage;
 
 import java.util.List;
 

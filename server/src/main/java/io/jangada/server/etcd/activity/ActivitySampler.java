@@ -1,10 +1,10 @@
 package io.jangada.server.etcd.activity;
 
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.memory.Reservation;
 import io.jangada.kv.Span;
-import io.jangada.server.etcd.rpc.CallContext;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.memory.Reservation;
 
 import org.jspecify.annotations.Nullable;
 

@@ -8,7 +8,7 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.jangadapb.ActivityGrpc;
 import io.jangada.api.jangadapb.TopRequest;
 import io.jangada.api.jangadapb.TopResponse;
-import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.frontend.call.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 
 import java.util.concurrent.Executor;

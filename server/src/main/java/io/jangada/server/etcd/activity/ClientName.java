@@ -1,7 +1,7 @@
 package io.jangada.server.etcd.activity;
 
 import io.jangada.api.jangadapb.TopEntry;
-import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.frontend.call.CallContext;
 import io.jangada.tls.Names;
 import io.netty.util.NetUtil;
 

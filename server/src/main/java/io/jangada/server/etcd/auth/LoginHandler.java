@@ -5,16 +5,16 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.AuthenticateRequest;
 import io.jangada.api.etcdserverpb.AuthenticateResponse;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.log.UserText;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
-import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.LocalFallback;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.JwtTokens;
-import io.jangada.server.log.UserText;
 
 import org.jspecify.annotations.Nullable;
 

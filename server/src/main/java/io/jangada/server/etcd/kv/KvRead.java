@@ -2,6 +2,10 @@ package io.jangada.server.etcd.kv;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.memory.Reservation;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
@@ -11,16 +15,12 @@ import io.jangada.kv.Store;
 import io.jangada.kv.StoredPairs;
 import io.jangada.kv.Txn;
 import io.jangada.kv.auth.Caller;
-import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.ActiveStore;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ResultSizeLimits;
 import io.jangada.server.etcd.state.StoreStrategy;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.memory.Reservation;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,10 +5,12 @@ import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.streaming.MessageLayout;
+import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.StoredPairs;
-import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.rpc.ResponseReservation;
@@ -16,8 +18,6 @@ import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.ResultMemory;
 import io.jangada.server.etcd.state.ResultSizeLimits;
 import io.jangada.server.etcd.state.StoreStrategy;
-import io.jangada.server.streaming.MessageLayout;
-import io.jangada.server.streaming.StreamedMessage;
 
 import java.util.concurrent.Executor;
 

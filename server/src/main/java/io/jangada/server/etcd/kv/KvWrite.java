@@ -3,18 +3,18 @@ package io.jangada.server.etcd.kv;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.database.DatabaseResultCodec;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.memory.CallMemory;
 import io.jangada.kv.Command;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Store;
 import io.jangada.kv.StoredPairs;
-import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.SessionRequest;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.ActiveStore;
 import io.jangada.server.etcd.state.StoreStrategy;
 import io.jangada.server.etcd.state.WriteBudgets;
-import io.jangada.server.memory.CallMemory;
 
 import org.jspecify.annotations.Nullable;
 

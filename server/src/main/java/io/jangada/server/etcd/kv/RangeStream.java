@@ -3,6 +3,9 @@ package io.jangada.server.etcd.kv;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RangeStreamResponse;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.streaming.MessageLayout;
+import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Page;
@@ -12,15 +15,12 @@ import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Span;
 import io.jangada.kv.Store;
-import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ResultMemory;
 import io.jangada.server.etcd.state.StoreStrategy;
-import io.jangada.server.streaming.MessageLayout;
-import io.jangada.server.streaming.StreamedMessage;
 
 import java.util.List;
 

@@ -9,11 +9,11 @@ import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.ResponseOp;
 import io.jangada.api.etcdserverpb.TxnResponse;
+import io.jangada.frontend.streaming.MessageLayout;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Result;
 import io.jangada.kv.StoredPairs;
 import io.jangada.server.etcd.rpc.ResponseMapper;
-import io.jangada.server.streaming.MessageLayout;
 
 import java.util.List;
 

@@ -5,14 +5,14 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.jangada.api.etcdserverpb.LeaseKeepAliveResponse;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.memory.Reservation;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.Caller;
-import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
-import io.jangada.server.memory.Reservation;
 
 import org.jspecify.annotations.Nullable;
 

@@ -7,14 +7,14 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.LeaseLeasesResponse;
 import io.jangada.api.etcdserverpb.LeaseStatus;
 import io.jangada.api.etcdserverpb.LeaseTimeToLiveResponse;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.streaming.MessageLayout;
+import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Key;
 import io.jangada.kv.Store;
-import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
-import io.jangada.server.streaming.MessageLayout;
-import io.jangada.server.streaming.StreamedMessage;
 
 import java.util.List;
 

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.Message;
 
+import io.jangada.frontend.streaming.MessageLayout;
+import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Page;
@@ -12,8 +14,6 @@ import io.jangada.kv.Pin;
 import io.jangada.kv.Span;
 import io.jangada.kv.Store;
 import io.jangada.server.etcd.rpc.ResponseMapper;
-import io.jangada.server.streaming.MessageLayout;
-import io.jangada.server.streaming.StreamedMessage;
 
 import org.jspecify.annotations.Nullable;
 

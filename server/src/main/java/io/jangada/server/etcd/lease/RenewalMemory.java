@@ -1,8 +1,8 @@
 package io.jangada.server.etcd.lease;
 
-import io.jangada.server.memory.BatchedReservation;
-import io.jangada.server.memory.ClientMemory;
-import io.jangada.server.memory.MemoryKind;
+import io.jangada.frontend.memory.BatchedReservation;
+import io.jangada.frontend.memory.ClientMemory;
+import io.jangada.frontend.memory.MemoryKind;
 
 /**
  * The memory of one stream's pending renewals, which may outlive the call. They use the reserve

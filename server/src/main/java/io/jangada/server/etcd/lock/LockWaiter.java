@@ -5,6 +5,8 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.memory.HeapCost;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compare;
 import io.jangada.kv.Event;
@@ -20,14 +22,12 @@ import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.Watcher;
 import io.jangada.server.etcd.lease.LeaseService;
-import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.watch.WatchDispatcher;
-import io.jangada.server.memory.HeapCost;
 
 import org.jspecify.annotations.Nullable;
 

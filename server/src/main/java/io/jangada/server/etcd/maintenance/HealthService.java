@@ -9,7 +9,7 @@ import io.jangada.api.health.HealthCheckResponse.ServingStatus;
 import io.jangada.api.health.HealthGrpc;
 import io.jangada.api.health.HealthListRequest;
 import io.jangada.api.health.HealthListResponse;
-import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.frontend.call.CallContext;
 import io.jangada.server.etcd.state.EtcdError;
 
 import java.util.Set;

@@ -21,12 +21,12 @@ import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.memory.Reservation;
 import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.state.EtcdError;
-import io.jangada.server.memory.CallMemory;
-import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.memory.Reservation;
 
 import org.jspecify.annotations.Nullable;
 

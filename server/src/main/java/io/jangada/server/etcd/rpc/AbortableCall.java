@@ -6,7 +6,8 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
-import io.jangada.server.streaming.StreamedMessage;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.streaming.StreamedMessage;
 
 import org.jspecify.annotations.Nullable;
 

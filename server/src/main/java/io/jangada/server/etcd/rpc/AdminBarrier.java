@@ -9,6 +9,7 @@ import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.jangadapb.SessionGrpc;
+import io.jangada.frontend.call.CallContext;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.state.EtcdError;

@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.frontend.call.CallContext;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package io.jangada.server.etcd.rpc;
 
 import io.grpc.Status;
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.kv.Command;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Txn;
 import io.jangada.kv.engine.StorageEngine;
-import io.jangada.server.memory.MemoryBudget;
 
 import org.jspecify.annotations.Nullable;
 

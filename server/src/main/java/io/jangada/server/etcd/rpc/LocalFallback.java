@@ -1,5 +1,7 @@
 package io.jangada.server.etcd.rpc;
 
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ClientKind;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;

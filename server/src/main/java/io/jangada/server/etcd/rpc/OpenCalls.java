@@ -2,8 +2,9 @@ package io.jangada.server.etcd.rpc;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryKind;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
 
 import java.util.function.Supplier;
 

@@ -1,6 +1,13 @@
 package io.jangada.server.etcd.rpc;
 
 import io.jangada.database.DatabaseResultCodec;
+import io.jangada.frontend.admission.ProposalQueue;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ClientKind;
+import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.StateMemory;
+import io.jangada.frontend.memory.StateMemory.Growth;
+import io.jangada.frontend.memory.StateMemory.Use;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
@@ -10,15 +17,10 @@ import io.jangada.node.SessionOutcome;
 import io.jangada.node.internal.timing.Phase;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Status;
-import io.jangada.server.admission.ProposalQueue;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.RejectedRequest;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.StateCosts;
-import io.jangada.server.memory.CallMemory;
-import io.jangada.server.memory.StateMemory;
-import io.jangada.server.memory.StateMemory.Growth;
-import io.jangada.server.memory.StateMemory.Use;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.rpc;
 
+import io.jangada.frontend.call.CallContext;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.timing.PhaseListener;

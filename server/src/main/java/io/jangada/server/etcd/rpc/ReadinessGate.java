@@ -7,6 +7,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.jangada.database.consistency.StoreTrust;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ClientKind;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
 import io.jangada.server.etcd.state.EtcdError;

@@ -9,6 +9,7 @@ import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.v3electionpb.ElectionGrpc;
 import io.jangada.api.v3lockpb.LockGrpc;
+import io.jangada.frontend.call.CallContext;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
 

@@ -3,11 +3,12 @@ package io.jangada.server.etcd.rpc;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.memory.Reservation;
 import io.jangada.node.internal.timing.Phase;
-import io.jangada.server.memory.CallMemory;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.memory.Reservation;
 
 /**
  * Reserves the response of a read. A read that finds no room drops its result, waits and runs

@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.jangada.frontend.call.CallContext;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;

@@ -16,6 +16,7 @@ import io.jangada.api.jangadapb.AdminGrpc;
 import io.jangada.api.jangadapb.SessionGrpc;
 import io.jangada.api.v3electionpb.ElectionGrpc;
 import io.jangada.api.v3lockpb.LockGrpc;
+import io.jangada.frontend.call.CallContext;
 import io.jangada.node.session.RequestId;
 import io.jangada.server.etcd.state.EtcdError;
 

@@ -1,6 +1,5 @@
 package io.jangada.server.etcd.rpc;
 
-import org.jspecify.annotations.Nullable;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.MessageLite;
@@ -16,10 +15,13 @@ import io.jangada.api.internal.SessionMetadata;
 import io.jangada.api.internal.SessionMetadata.Failure;
 import io.jangada.database.DatabaseResultCodec;
 import io.jangada.embedded.internal.backup.Sha256;
+import io.jangada.frontend.call.CallContext;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.session.RequestId;
 import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.OutputStream;

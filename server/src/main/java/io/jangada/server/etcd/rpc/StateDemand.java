@@ -1,11 +1,11 @@
 package io.jangada.server.etcd.rpc;
 
+import io.jangada.frontend.memory.StateMemory.Use;
 import io.jangada.kv.Command;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.Operation;
 import io.jangada.server.etcd.state.ActiveStore;
 import io.jangada.server.etcd.state.StateCosts;
-import io.jangada.server.memory.StateMemory.Use;
 
 /**
  * The most that a proposal adds to the state on the heap, apart from its session's record of it.

@@ -3,6 +3,7 @@ package io.jangada.server.etcd.rpc;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.jangada.frontend.call.CallContext;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.transport.internal.text.ExceptionMessages;

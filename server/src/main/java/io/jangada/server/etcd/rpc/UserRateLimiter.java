@@ -10,6 +10,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
+import io.jangada.frontend.call.CallContext;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.server.etcd.state.EtcdError;
 

@@ -1,6 +1,5 @@
 /**
- * The code that all services share: the call context, the interceptors, request execution and the
- * protobuf mapping.
+ * The code that all services share: the interceptors, request execution and the protobuf mapping.
  */
 @NullMarked
 package io.jangada.server.etcd.rpc;

@@ -1,6 +1,6 @@
 package io.jangada.server.etcd.state;
 
-import static io.jangada.server.log.UserText.quote;
+import static io.jangada.frontend.log.UserText.quote;
 
 import io.jangada.kv.Span;
 import io.jangada.kv.auth.AuthCommand;

@@ -1,12 +1,12 @@
 package io.jangada.server.etcd.state;
 
 import io.jangada.database.DurableDatabase;
+import io.jangada.frontend.memory.StateMemory;
+import io.jangada.frontend.memory.StateMemory.Use;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.raft.Bytes;
 import io.jangada.server.etcd.state.SimpleTokens.SimpleToken;
-import io.jangada.server.memory.StateMemory;
-import io.jangada.server.memory.StateMemory.Use;
 
 import org.jspecify.annotations.Nullable;
 

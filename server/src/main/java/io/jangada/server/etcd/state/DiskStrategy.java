@@ -1,11 +1,11 @@
 package io.jangada.server.etcd.state;
 
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.streaming.MessageLayout;
+import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Store;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.streaming.MessageLayout;
-import io.jangada.server.streaming.StreamedMessage;
 
 import java.nio.file.Path;
 import java.util.OptionalLong;

@@ -1,17 +1,18 @@
 package io.jangada.server.etcd.state;
 
-import java.util.Objects;
-import io.jangada.server.admission.RequestErrors;
 import com.google.common.base.CaseFormat;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.frontend.admission.RequestErrors;
 import io.jangada.kv.Refusal;
 import io.jangada.node.Reason;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
 
 /**
  * The errors that the services return, each with its gRPC code and text. Clients match on the text,

@@ -5,6 +5,8 @@ import io.jangada.database.DatabaseResultCodec;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.StoreImage;
 import io.jangada.database.consistency.ConsistencyChecker;
+import io.jangada.frontend.memory.StateMemory;
+import io.jangada.frontend.memory.StateMemory.Use;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Store;
@@ -17,8 +19,6 @@ import io.jangada.node.Patcher;
 import io.jangada.node.session.SessionStats;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
-import io.jangada.server.memory.StateMemory;
-import io.jangada.server.memory.StateMemory.Use;
 
 import org.jspecify.annotations.Nullable;
 

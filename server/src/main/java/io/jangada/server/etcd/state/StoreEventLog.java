@@ -1,13 +1,13 @@
 package io.jangada.server.etcd.state;
 
 import io.jangada.database.Commands;
+import io.jangada.frontend.log.UserText;
 import io.jangada.kv.Result;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
-import io.jangada.server.log.UserText;
 
 import java.lang.System.Logger.Level;
 import java.util.function.LongSupplier;

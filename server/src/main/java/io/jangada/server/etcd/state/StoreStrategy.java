@@ -1,10 +1,10 @@
 package io.jangada.server.etcd.state;
 
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.streaming.MessageLayout;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Store;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.streaming.MessageLayout;
 
 import java.nio.file.Path;
 import java.util.OptionalLong;

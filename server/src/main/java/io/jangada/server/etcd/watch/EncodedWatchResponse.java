@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.jangada.api.etcdserverpb.WatchResponse;
-import io.jangada.server.memory.HeapCost;
+import io.jangada.frontend.memory.HeapCost;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.jangada.server.etcd.watch;
 
-import io.jangada.server.etcd.rpc.CallContext;
-import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.memory.Reservation;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.memory.Reservation;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.jangada.server.etcd.watch;
 
 import io.grpc.Status;
-import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.server.etcd.rpc.StoreReaders;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.streaming.StreamedMessage;
 
 import org.jspecify.annotations.Nullable;
 

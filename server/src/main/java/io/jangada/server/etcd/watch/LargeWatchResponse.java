@@ -6,10 +6,10 @@ import com.google.protobuf.Message;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.api.mvccpb.Event;
 import io.jangada.api.mvccpb.KeyValue;
+import io.jangada.frontend.streaming.MessageLayout;
+import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.StoredEvents;
 import io.jangada.server.etcd.rpc.ResponseMapper;
-import io.jangada.server.streaming.MessageLayout;
-import io.jangada.server.streaming.StreamedMessage;
 
 import org.jspecify.annotations.Nullable;
 

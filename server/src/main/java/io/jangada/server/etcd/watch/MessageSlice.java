@@ -3,7 +3,7 @@ package io.jangada.server.etcd.watch;
 import com.google.protobuf.ByteString;
 
 import io.grpc.ServerCall;
-import io.jangada.server.streaming.MessageBatch;
+import io.jangada.frontend.streaming.MessageBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 

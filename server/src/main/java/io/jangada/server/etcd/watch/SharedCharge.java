@@ -1,6 +1,6 @@
 package io.jangada.server.etcd.watch;
 
-import io.jangada.server.memory.Reservation;
+import io.jangada.frontend.memory.Reservation;
 
 import java.util.concurrent.atomic.AtomicInteger;
 

@@ -1,11 +1,11 @@
 package io.jangada.server.etcd.watch;
 
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.kv.Store;
 import io.jangada.kv.Watches;
 import io.jangada.kv.engine.EngineException;
-import io.jangada.server.etcd.rpc.CallContext;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryKind;
 import io.jangada.server.metrics.PrometheusWriter;
 
 import org.jspecify.annotations.Nullable;

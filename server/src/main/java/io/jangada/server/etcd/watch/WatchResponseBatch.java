@@ -5,7 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 
 import io.grpc.ServerCall;
 import io.jangada.api.etcdserverpb.WatchResponse;
-import io.jangada.server.streaming.MessageBatch;
+import io.jangada.frontend.streaming.MessageBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 

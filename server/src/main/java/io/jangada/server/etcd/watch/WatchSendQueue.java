@@ -1,11 +1,11 @@
 package io.jangada.server.etcd.watch;
 
 import io.jangada.api.etcdserverpb.WatchResponse;
-import io.jangada.server.etcd.rpc.CallContext;
-import io.jangada.server.memory.BatchedReservation;
-import io.jangada.server.memory.CallMemory;
-import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.memory.Reservation;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.memory.BatchedReservation;
+import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.memory.Reservation;
 
 import org.jspecify.annotations.Nullable;
 

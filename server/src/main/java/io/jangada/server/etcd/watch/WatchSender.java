@@ -5,13 +5,13 @@ import com.google.protobuf.UnsafeByteOperations;
 
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.jangada.server.etcd.rpc.CallContext;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.streaming.MessageBatch;
+import io.jangada.frontend.streaming.PieceWriter;
+import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.watch.WatchSendQueue.Entry;
-import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.streaming.MessageBatch;
-import io.jangada.server.streaming.PieceWriter;
-import io.jangada.server.streaming.StreamedMessage;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,11 +5,11 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.server.etcd.activity.ActivitySampler;
 import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ServiceLimits;
-import io.jangada.server.streaming.MessageBatch;
 
 /**
  * etcd's Watch service: streams changes, live or from a past revision. A stream carries any number

@@ -8,6 +8,10 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.memory.BatchedReservation;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.kv.Event;
 import io.jangada.kv.Key;
 import io.jangada.kv.Refusal;
@@ -15,14 +19,10 @@ import io.jangada.kv.Span;
 import io.jangada.kv.Watcher;
 import io.jangada.kv.auth.Caller;
 import io.jangada.server.etcd.activity.ActivitySampler;
-import io.jangada.server.etcd.rpc.CallContext;
 import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ServiceLimits;
 import io.jangada.server.etcd.state.EtcdError;
-import io.jangada.server.memory.BatchedReservation;
-import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.streaming.MessageBatch;
 
 import org.jspecify.annotations.Nullable;
 

@@ -5,11 +5,11 @@ import com.google.protobuf.CodedOutputStream;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchCreateRequest.FilterType;
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.frontend.memory.HeapCost;
 import io.jangada.kv.Event;
 import io.jangada.kv.Span;
 import io.jangada.kv.StoredEvents;
 import io.jangada.kv.Watcher;
-import io.jangada.server.memory.HeapCost;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -13,8 +13,8 @@ import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.jangadapb.TopEntry;
 import io.jangada.api.jangadapb.TopRequest.Order;
 import io.jangada.api.jangadapb.TopTable;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryKind;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,6 +6,10 @@ import com.google.protobuf.Message;
 
 import io.grpc.Status;
 import io.jangada.api.etcdserverpb.ResponseHeader;
+import io.jangada.frontend.streaming.JsonEncoding;
+import io.jangada.frontend.streaming.MessageLayout;
+import io.jangada.frontend.streaming.PieceWriter;
+import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Command;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
@@ -22,10 +26,6 @@ import io.jangada.kv.Value;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.state.ResultMemory;
-import io.jangada.server.streaming.JsonEncoding;
-import io.jangada.server.streaming.MessageLayout;
-import io.jangada.server.streaming.PieceWriter;
-import io.jangada.server.streaming.StreamedMessage;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

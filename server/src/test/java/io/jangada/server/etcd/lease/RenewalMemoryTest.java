@@ -2,8 +2,8 @@ package io.jangada.server.etcd.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryKind;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
 
 import org.junit.jupiter.api.Test;
 

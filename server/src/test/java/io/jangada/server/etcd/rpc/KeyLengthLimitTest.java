@@ -2,13 +2,13 @@ package io.jangada.server.etcd.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.Put;
 import io.jangada.kv.Span;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
-import io.jangada.server.memory.MemoryBudget;
 
 import org.junit.jupiter.api.Test;
 

@@ -2,12 +2,12 @@ package io.jangada.server.etcd.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.memory.StateMemory;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.raft.Bytes;
-import io.jangada.server.memory.MemoryAccount;
-import io.jangada.server.memory.MemoryKind;
-import io.jangada.server.memory.StateMemory;
 
 import org.junit.jupiter.api.Test;
 

@@ -6,7 +6,7 @@ import io.jangada.kv.Event;
 import io.jangada.kv.Span;
 import io.jangada.kv.Store;
 import io.jangada.kv.Watcher;
-import io.jangada.server.support.TestHttpServer;
+import io.jangada.testing.frontend.TestHttpServer;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,0 +1,33 @@
+package io.jangada.frontend.call;
+
+import io.jangada.frontend.http.HttpExchange;
+
+/**
+ * Clients differ in which response makes them repeat a write on another member. Each of these
+ * responses means that nothing was done, so a wrong guess is safe. See DESIGN.md.
+ */
+public enum ClientKind {
+    /** etcd's Go client repeats a write only after certain error texts. */
+    GO,
+
+    /** jetcd repeats no write, but gRPC does so once if the server refuses the stream. */
+    JETCD,
+
+    /** Jangada's client knows the error's text, and the rest leave it to the application. */
+    OTHER;
+
+    /** Recognizes the sender of a gRPC request. */
+    static ClientKind of(HttpExchange exchange) {
+        String agent = exchange.header("user-agent");
+        if (agent == null) {
+            return OTHER;
+        }
+        if (agent.contains("grpc-go/")) {
+            return GO;
+        }
+        // Neither jetcd nor Jangada's client up to 0.5.0 names itself. Only ours sets deadlines.
+        return agent.startsWith("grpc-java") && exchange.header("grpc-timeout") == null
+                ? JETCD
+                : OTHER;
+    }
+}

@@ -1,0 +1,136 @@
+package io.jangada.frontend.grpc;
+
+import io.grpc.Decompressor;
+import io.grpc.DecompressorRegistry;
+import io.grpc.Metadata;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.jangada.frontend.admission.AdmissionController;
+import io.jangada.frontend.admission.RequestErrors;
+import io.jangada.frontend.http.HttpExchange;
+import io.jangada.frontend.http.HttpHandler;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http2.Http2Headers;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Starts the gRPC calls of a set of services. It treats a request's content type and compression as
+ * etcd's gRPC library does.
+ */
+public final class GrpcHandler implements HttpHandler {
+    private static final Http2Headers TOO_MANY_REQUESTS =
+            GrpcHeaders.trailersOnly(RequestErrors.TOO_MANY_REQUESTS.getStatus(), new Metadata());
+
+    private final Map<String, ServerMethodDefinition<Object, Object>> methods = new HashMap<>();
+    private final int messageBytesMax;
+    private final AdmissionController admission;
+    private final HttpHandler fallback;
+
+    /**
+     * @param services the services, including their interceptors
+     * @param messageBytesMax the size limit for one request
+     * @param fallback serves the requests that are neither gRPC nor for the path of a method
+     */
+    @SuppressWarnings("unchecked") // A method's marshaller and handler agree on the types.
+    public GrpcHandler(
+            List<ServerServiceDefinition> services,
+            int messageBytesMax,
+            AdmissionController admission,
+            HttpHandler fallback) {
+        this.messageBytesMax = messageBytesMax;
+        this.admission = admission;
+        this.fallback = fallback;
+        for (ServerServiceDefinition service : services) {
+            for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
+                methods.put(
+                        '/' + method.getMethodDescriptor().getFullMethodName(),
+                        (ServerMethodDefinition<Object, Object>) method);
+            }
+        }
+    }
+
+    public boolean hasMethodAt(String path) {
+        return methods.containsKey(path);
+    }
+
+    @Override
+    public void handle(HttpExchange exchange) {
+        ServerMethodDefinition<Object, Object> method = methods.get(exchange.target());
+        boolean isGrpc = GrpcHeaders.isGrpc(exchange.header(HttpHeaderNames.CONTENT_TYPE));
+        if (method == null && isGrpc && exchange.isHttp2()) {
+            String message = "unknown method %.128s".formatted(exchange.target());
+            exchange.writeHeaders(unimplemented(message), true);
+        } else if (method == null) {
+            fallback.handle(exchange);
+        } else if (!isGrpc) {
+            exchange.respond(
+                    HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
+                    HttpExchange.TEXT,
+                    "gRPC requires the content type application/grpc; the JSON API is at /v3/");
+        } else if (!exchange.isHttp2()) {
+            // Without TLS, browsers use HTTP/1.1. This keeps web pages away after DNS rebinding.
+            exchange.respond(
+                    HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED,
+                    HttpExchange.TEXT,
+                    "gRPC requires HTTP/2; the JSON API is at /v3/");
+        } else if (!exchange.method().equals("POST")) {
+            exchange.addResponseHeader(HttpHeaderNames.ALLOW, "POST");
+            exchange.respond(HttpResponseStatus.METHOD_NOT_ALLOWED);
+        } else {
+            start(exchange, method);
+        }
+    }
+
+    @Override
+    public void refuse(HttpExchange exchange) {
+        if (exchange.isHttp2()
+                && GrpcHeaders.isGrpc(exchange.header(HttpHeaderNames.CONTENT_TYPE))) {
+            // After this read of the socket, which usually has the end of the request too.
+            exchange.eventLoop().execute(() -> exchange.writeHeaders(TOO_MANY_REQUESTS, true));
+        } else {
+            fallback.refuse(exchange);
+        }
+    }
+
+    private void start(HttpExchange exchange, ServerMethodDefinition<Object, Object> method) {
+        String encoding = exchange.header(GrpcHeaders.ENCODING);
+        Decompressor decompressor = null;
+        if (encoding != null && !encoding.isEmpty() && !encoding.equals("identity")) {
+            decompressor = DecompressorRegistry.getDefaultInstance().lookupDecompressor(encoding);
+            if (decompressor == null) {
+                exchange.writeHeaders(unknownCompression(encoding), true);
+                return;
+            }
+        }
+        AdmissionController.Permit permit =
+                admission.tryAdmit(exchange.target(), exchange.memory());
+        if (permit == null) {
+            exchange.markShed();
+            // A client that gets a response before its request has ended resets its stream, and
+            // too many resets would close its connection.
+            exchange.body().skip(() -> exchange.writeHeaders(TOO_MANY_REQUESTS, true));
+        } else {
+            new GrpcCall(exchange, method, permit, messageBytesMax, decompressor).start();
+        }
+    }
+
+    private static Http2Headers unimplemented(String message) {
+        return GrpcHeaders.trailersOnly(
+                Status.UNIMPLEMENTED.withDescription(message), new Metadata());
+    }
+
+    private static Http2Headers unknownCompression(String encoding) {
+        String message =
+                "grpc: Decompressor is not installed for grpc-encoding \"%.64s\""
+                        .formatted(encoding);
+        Set<String> known =
+                DecompressorRegistry.getDefaultInstance().getAdvertisedMessageEncodings();
+        return unimplemented(message).add(GrpcHeaders.ACCEPT_ENCODING, String.join(",", known));
+    }
+}

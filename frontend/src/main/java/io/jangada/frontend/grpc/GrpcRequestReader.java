@@ -1,0 +1,221 @@
+package io.jangada.frontend.grpc;
+
+import static io.jangada.frontend.grpc.RequestParser.internal;
+
+import io.grpc.Decompressor;
+import io.grpc.StatusRuntimeException;
+import io.jangada.frontend.admission.RequestCost;
+import io.jangada.frontend.admission.RequestErrors;
+import io.jangada.frontend.http.HttpExchange;
+import io.jangada.frontend.http.RequestBody;
+import io.jangada.frontend.memory.CallMemory;
+import io.netty.buffer.ByteBuf;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
+
+/**
+ * Reads the requests of one call, and delivers each when the service asks for it. A request waits
+ * for memory twice: at its prefix for its length, and when it is complete for its parsed form. A
+ * stream is read no further meanwhile. Owned by the call's event loop.
+ */
+final class GrpcRequestReader implements RequestBody.Listener {
+    private enum State {
+        PREFIX,
+        AWAITING_UPLOAD,
+        UPLOADING,
+
+        /** A single request is complete, but the body has not ended. */
+        RECEIVED,
+
+        AWAITING_DEMAND,
+        AWAITING_PARSE,
+        CLOSED
+    }
+
+    private final GrpcCall call;
+    private final RequestBody body;
+    private final CallMemory memory;
+    private final MessageDeframer deframer;
+    private final RequestParser parser;
+    private final boolean singleRequest;
+    private State state = State.PREFIX;
+    private int length;
+    private MessageDeframer.@Nullable Message received;
+    private long demand;
+
+    /**
+     * @param messageBytesMax the limit for one request, before and after decompression
+     */
+    GrpcRequestReader(
+            GrpcCall call,
+            HttpExchange exchange,
+            int messageBytesMax,
+            @Nullable Decompressor decompressor) {
+        this.call = call;
+        this.body = exchange.body();
+        this.memory = exchange.memory();
+        this.deframer = new MessageDeframer(messageBytesMax);
+        long elementsMax = RequestCost.elementsMax(memory.client().account().totalBytes());
+        this.parser =
+                new RequestParser(
+                        call.requestPrototype(), decompressor, messageBytesMax, elementsMax);
+        this.singleRequest = call.getMethodDescriptor().getType().clientSendsOneMessage();
+        body.setIdle(!singleRequest);
+    }
+
+    /** Allows further requests, which {@link #resume} then delivers. */
+    void addDemand(int messages) {
+        demand += messages;
+    }
+
+    void resume() {
+        if (state == State.PREFIX) {
+            body.resume();
+        } else if (state == State.AWAITING_DEMAND && demand > 0) {
+            reserveParsed();
+        }
+    }
+
+    @Override
+    public void onData(ByteBuf data) {
+        try {
+            switch (state) {
+                case PREFIX -> readPrefix(data);
+                case UPLOADING -> readMessage(data);
+                default ->
+                        throw internal(
+                                "the client sent a second request to a method that takes one");
+            }
+        } catch (StatusRuntimeException invalid) {
+            call.abort(invalid.getStatus());
+        }
+    }
+
+    private void readPrefix(ByteBuf data) {
+        if (!singleRequest && demand == 0) {
+            body.pause();
+            return;
+        }
+        body.setIdle(false);
+        length = deframer.readLength(data);
+        if (length < 0) {
+            return;
+        }
+        call.onRequestSize(length);
+        if (memory.reserveUpload(length, this::onWaitEnded)) {
+            startUpload();
+            readMessage(data);
+        } else {
+            state = State.AWAITING_UPLOAD;
+            body.pause();
+        }
+    }
+
+    private void startUpload() {
+        state = State.UPLOADING;
+        // A stream would keep the wider window for its later requests.
+        if (singleRequest) {
+            body.expect(length);
+        }
+    }
+
+    private void readMessage(ByteBuf data) {
+        received = deframer.read(data);
+        if (received != null && singleRequest) {
+            state = State.RECEIVED;
+        } else if (received != null) {
+            reserveParsed();
+        }
+    }
+
+    @Override
+    public void onEnd() {
+        if (deframer.isInsideMessage()) {
+            call.abort(internal("the request ended in the middle of a message").getStatus());
+        } else if (state == State.RECEIVED) {
+            state = State.AWAITING_DEMAND;
+            resume();
+        } else {
+            call.onHalfClose();
+        }
+    }
+
+    private void reserveParsed() {
+        state = State.AWAITING_PARSE;
+        try {
+            long bytes = parser.measure(Objects.requireNonNull(received));
+            if (memory.reserveRequest(bytes, this::onWaitEnded)) {
+                deliver();
+            } else {
+                body.pause();
+            }
+        } catch (StatusRuntimeException invalid) {
+            call.abort(invalid.getStatus());
+        }
+    }
+
+    private void onWaitEnded(boolean granted) {
+        if (!granted) {
+            call.abort(RequestErrors.NO_MEMORY);
+        } else if (state == State.AWAITING_UPLOAD) {
+            startUpload();
+        } else if (state == State.AWAITING_PARSE) {
+            deliver();
+        }
+        body.resume();
+    }
+
+    private void deliver() {
+        Object request;
+        try {
+            request = parser.parse(Objects.requireNonNull(received));
+        } catch (StatusRuntimeException invalid) {
+            call.abort(invalid.getStatus());
+            return;
+        }
+        received = null;
+        memory.releaseUpload();
+        demand--;
+        if (singleRequest) {
+            state = State.CLOSED;
+            call.onRequest(request);
+            call.onHalfClose();
+        } else {
+            state = State.PREFIX;
+            body.setIdle(true);
+            call.onRequest(request);
+            memory.releaseRequest(); // The service reserves what it keeps.
+        }
+    }
+
+    @Override
+    public void onFailed(RequestBody.Failure failure) {
+        call.abort(
+                switch (failure) {
+                    case STALLED -> RequestErrors.STALLED;
+                    case QUEUE_FULL ->
+                            singleRequest
+                                    ? RequestErrors.NO_MEMORY
+                                    : RequestErrors.NO_MEMORY_FOR_STREAM;
+                });
+    }
+
+    /** Stops counting a single request that was delivered: the service has responded to it. */
+    void releaseSingleRequest() {
+        if (state == State.CLOSED) {
+            memory.releaseRequest();
+        }
+    }
+
+    /** Drops the requests that were not delivered, and ignores all later ones. */
+    void close() {
+        state = State.CLOSED;
+        received = null;
+        deframer.reset();
+        memory.releaseUpload();
+        memory.releaseRequest();
+        body.discard();
+    }
+}

@@ -1,0 +1,168 @@
+package io.jangada.frontend.http;
+
+import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.ClientMemory;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslHandler;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** What the requests of one connection share, whatever its protocol. Owned by its event loop. */
+final class ClientConnection {
+    /** How long after the start of a drain a request that was already sent may still arrive. */
+    static final long DRAIN_MILLIS = 200;
+
+    /** An entry of a refused call's headers, without its text. */
+    private static final int HEADER_FIELD_BYTES = 64;
+
+    /** The user events that the server fires in a connection's pipeline. */
+    enum Event {
+        DRAIN,
+
+        /** The socket closes right after this event. */
+        EVICT
+    }
+
+    final Channel channel;
+    private final HttpHandler handler;
+    final Executor blockingExecutor;
+    final InetAddress address;
+    final ClientMemory memory;
+    final StallMonitor stalls;
+    final ConnectionTable table;
+    final ConnectionTable.Entry entry;
+    final ConnectionMeter meter;
+    final RefusalListener refusals;
+
+    /** Set before the first request. Other threads also read it. */
+    volatile @Nullable SslHandler tls;
+
+    private final Runnable flush = this::flush;
+    private boolean flushScheduled;
+    private long writes;
+    private long refusedBytes;
+
+    ClientConnection(
+            Channel channel,
+            HttpHandler handler,
+            Executor blockingExecutor,
+            HttpServer server,
+            ConnectionTable table) {
+        this.table = table;
+        this.refusals = server.refusals;
+        this.memory = table.account().newClient();
+        this.stalls = new StallMonitor(channel.eventLoop(), memory);
+        this.channel = channel;
+        this.handler = handler;
+        this.blockingExecutor = blockingExecutor;
+        this.address = addressOf(channel);
+        CallMemory owner = new CallMemory(memory, channel.eventLoop(), 0, () -> false);
+        this.entry = table.add(server, owner, () -> channel.eventLoop().execute(this::evict));
+        this.meter = new ConnectionMeter(this, owner);
+        ChannelFuture _ = channel.closeFuture().addListener(_ -> table.remove(entry));
+    }
+
+    static InetAddress addressOf(Channel channel) {
+        return channel.remoteAddress() instanceof InetSocketAddress remote
+                ? remote.getAddress()
+                : InetAddress.getLoopbackAddress();
+    }
+
+    /** See {@link RefusalListener#onRejected}. */
+    void reportRejection(String reason) {
+        SslHandler secured = tls;
+
+        refusals.onRejected(
+                address,
+                secured != null && secured.handshakeFuture().isSuccess()
+                        ? secured.engine().getSession()
+                        : null,
+                reason);
+    }
+
+    /** Serves an admitted call. The connection first leaves the reserve if it can. */
+    void handle(HttpExchange exchange) {
+        if (entry.isInReserve()) {
+            boolean _ = table.tryCharge(entry);
+        }
+        handler.handle(exchange);
+    }
+
+    /** Refuses a call and counts its heap, because it has no reservation. */
+    void refuse(HttpExchange exchange) {
+        long bytes = heapBytesOf(exchange);
+        refusedBytes += bytes;
+        exchange.whenEnded(() -> refusedBytes -= bytes);
+        handler.refuse(exchange);
+    }
+
+    private static long heapBytesOf(HttpExchange refused) {
+        long bytes = CallMemory.CALL_BYTES - CallMemory.INCLUDED_BYTES;
+        for (Map.Entry<CharSequence, CharSequence> field : refused.headers()) {
+            bytes += HEADER_FIELD_BYTES + field.getKey().length() + field.getValue().length();
+        }
+        return bytes;
+    }
+
+    /** Returns the heap of the refused calls whose responses are unsent. */
+    long refusedBytes() {
+        return refusedBytes;
+    }
+
+    /** Returns how often a flush was asked for, which every write of a call does. */
+    long writes() {
+        return writes;
+    }
+
+    /** Closes at once. Over HTTP/2, a GOAWAY shows which calls the client can safely retry. */
+    void evict() {
+        if (channel.isActive()) {
+            channel.pipeline().fireUserEventTriggered(Event.EVICT);
+            closeSocket(channel);
+        }
+    }
+
+    /**
+     * Flushes after the tasks that the event loop already has, so that their responses leave in one
+     * system call. Flushing at once would also run the callbacks of other requests inside this one.
+     */
+    void scheduleFlush() {
+        writes++;
+        if (!flushScheduled) {
+            flushScheduled = true;
+            channel.eventLoop().execute(flush);
+        }
+    }
+
+    /** Runs {@code task} on the event loop after a delay, even if the connection has closed. */
+    void runAfter(long millis, Runnable task) {
+        Future<?> _ = channel.eventLoop().schedule(task, millis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Closes without waiting for unsent data. */
+    void closeNow() {
+        closeSocket(channel);
+    }
+
+    private void flush() {
+        flushScheduled = false;
+        channel.flush();
+    }
+
+    /**
+     * Bypasses the handlers of HTTP/2 and TLS, which would first wait to send their last frames.
+     */
+    static void closeSocket(Channel channel) {
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        ChannelFuture _ = first == null ? channel.close() : first.close();
+    }
+}

@@ -1,0 +1,70 @@
+package io.jangada.frontend.http;
+
+import io.netty.channel.ChannelHandler;
+import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
+import io.netty.handler.codec.http2.DefaultHttp2ConnectionEncoder;
+import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
+import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionDecoder;
+import io.netty.handler.codec.http2.Http2ConnectionEncoder;
+import io.netty.handler.codec.http2.UniformStreamByteDistributor;
+
+/**
+ * Netty's HTTP/2 codec for one connection, of a client or a peer. All connections use the same
+ * classes, so that the JVM compiles one path. Netty's builder would add its own flood limits, which
+ * ordinary clients of etcd exceed.
+ */
+public final class Http2Codec {
+    /**
+     * What a stream may send in its turn. With Netty's 1 KiB, a congested connection spends its CPU
+     * on frames. With much more, a lease renewal would wait long behind large responses.
+     */
+    private static final int TURN_BYTES_MIN = 4 << 10;
+
+    final FrameBatcher batcher = new FrameBatcher();
+
+    private final Http2ConnectionEncoder encoder;
+    private final Http2ConnectionDecoder decoder;
+
+    private Http2Codec(boolean server, int remoteStreamsMax) {
+        Http2Connection streams = new DefaultHttp2Connection(server);
+        // Clients of etcd set no priorities, and Netty's default keeps a tree of them.
+        var distributor = new UniformStreamByteDistributor(streams);
+        distributor.minAllocationChunk(TURN_BYTES_MIN);
+        streams.remote().flowController(new DefaultHttp2RemoteFlowController(streams, distributor));
+        streams.local()
+                .flowController(
+                        new DefaultHttp2LocalFlowController(
+                                streams,
+                                DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO,
+                                /* autoRefillConnectionWindow= */ true));
+        streams.remote().maxActiveStreams(remoteStreamsMax);
+        encoder = new DefaultHttp2ConnectionEncoder(streams, batcher.writer());
+        decoder =
+                new DefaultHttp2ConnectionDecoder(
+                        streams, encoder, ConnectionLimits.newHttp2Reader());
+    }
+
+    public static Http2Codec forServer(long streamsMax) {
+        return new Http2Codec(true, Math.clamp(streamsMax, 0, Integer.MAX_VALUE));
+    }
+
+    public static Http2Codec forClient() {
+        return new Http2Codec(false, 0);
+    }
+
+    public Http2ConnectionEncoder encoder() {
+        return encoder;
+    }
+
+    public Http2ConnectionDecoder decoder() {
+        return decoder;
+    }
+
+    /** Returns the handler that belongs between the socket and the user of this codec. */
+    public ChannelHandler outputHandler() {
+        return batcher;
+    }
+}

@@ -1,0 +1,344 @@
+package io.jangada.frontend.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2EventAdapter;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Serves one HTTP/2 connection: turns each stream into an {@link HttpExchange}. Framing, header
+ * compression and flow control are Netty's. Owned by the connection's event loop.
+ */
+final class Http2Handler extends Http2ConnectionHandler implements ConnectionMeter.Protocol {
+    /** What a request may send before its memory is reserved. grpc-go starts with the same. */
+    static final int STREAM_WINDOW_BYTES = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
+
+    /** Refilled as the bytes arrive, so that waiting streams never stop the others. */
+    private static final int CONNECTION_WINDOW_BYTES = 4 << 20;
+
+    /** How long a dismissed client has to notice. It is generous, because no shutdown waits. */
+    private static final long DISMISS_MILLIS = 2000;
+
+    final ReadGate readGate;
+
+    private final FrameBatcher batcher;
+    private final ClientConnection client;
+    private final Http2Connection.PropertyKey exchangeKey;
+    private final ConnectionSteering steering;
+    private final Http2FrameScanner frames = new Http2FrameScanner(this::countFrame);
+    private final FloodGuard floodGuard;
+
+    /** The streams of the current read that were refused with a body, which needs a window. */
+    private final List<Http2Stream> refusedStreams = new ArrayList<>();
+
+    private Http2Handler(
+            Http2Codec codec,
+            Http2Settings settings,
+            ClientConnection client,
+            ConnectionSteering steering) {
+        super(codec.decoder(), codec.encoder(), settings);
+        this.batcher = codec.batcher;
+        this.steering = steering;
+        this.client = client;
+        this.readGate = new ReadGate(client.meter);
+        this.floodGuard = new FloodGuard(client.channel.eventLoop().ticker().nanoTime());
+        gracefulShutdownTimeoutMillis(Http2CodecUtil.DEFAULT_GRACEFUL_SHUTDOWN_TIMEOUT_MILLIS);
+        this.exchangeKey = connection().newKey();
+        StreamListener listener = new StreamListener();
+        decoder().frameListener(listener);
+        connection().addListener(listener);
+    }
+
+    /** Returns the handlers of a new connection, in the order of the pipeline. */
+    static List<ChannelHandler> newHandlers(ClientConnection client, HttpServer.Settings settings) {
+        Http2Handler http2 = create(client, settings);
+        long idleMillis = settings.keepaliveInterval().toMillis();
+        return idleMillis == 0
+                ? List.of(http2.batcher, http2.readGate, http2)
+                : List.of(
+                        new IdleStateHandler(idleMillis, 0, 0, TimeUnit.MILLISECONDS),
+                        http2.batcher,
+                        http2.readGate,
+                        http2);
+    }
+
+    private static Http2Handler create(ClientConnection client, HttpServer.Settings settings) {
+        return new Http2Handler(
+                Http2Codec.forServer(settings.streamsMax()),
+                new Http2Settings()
+                        .initialWindowSize(STREAM_WINDOW_BYTES)
+                        .maxConcurrentStreams(settings.streamsMax())
+                        .maxHeaderListSize(ConnectionLimits.HEADER_BYTES_MAX),
+                client,
+                settings.steering());
+    }
+
+    @Override
+    public boolean awaitsInput(boolean hasUndecodedInput) {
+        return hasUndecodedInput || frames.isPartial();
+    }
+
+    @Override
+    public long partialBytes() {
+        return (long) ConnectionMeter.DIRECT_WEIGHT * frames.headerBlockBytes();
+    }
+
+    @Override
+    public long batchedWriteBytes() {
+        return batcher.unsentHeapBytes();
+    }
+
+    @Override
+    public boolean hasOwnOutput() {
+        return true;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
+        ByteBuf data = (ByteBuf) message;
+        frames.scan(data);
+        if (data.isReadable()
+                && !floodGuard.admit(client.writes(), context.executor().ticker().nanoTime())) {
+            data.release();
+            client.reportRejection("too many control frames or aborted calls");
+            sendLastGoAway(context, Http2Error.ENHANCE_YOUR_CALM);
+            client.closeNow();
+            return;
+        }
+        super.channelRead(context, data);
+        if (!refusedStreams.isEmpty() || !context.channel().isWritable()) {
+            flush(context); // Before the next read, which a lagging client does not get.
+            resetUnsentRefusals(context);
+        }
+    }
+
+    /** Netty has not seen the frames of this read yet. */
+    private void countFrame(byte type, int streamId, int payloadBytes) {
+        boolean isNew = streamId > connection().remote().lastStreamCreated();
+        if (type == Http2FrameTypes.HEADERS && isNew) {
+            floodGuard.onCall();
+        } else if (type == Http2FrameTypes.DATA && payloadBytes > 0) {
+            floodGuard.onRequestData();
+        } else if (type == Http2FrameTypes.RST_STREAM && isNew && !readGate.followsPause()) {
+            floodGuard.onCallAborted();
+        } else if (type != Http2FrameTypes.WINDOW_UPDATE || !client.entry.hasCalls()) {
+            floodGuard.onControlFrame();
+        }
+    }
+
+    /** A refused call has no memory in which to wait for a flow-control window. */
+    private void resetUnsentRefusals(ChannelHandlerContext context) {
+        for (Http2Stream stream : refusedStreams) {
+            if (encoder().flowController().hasFlowControlled(stream)) {
+                refuseStream(context, stream.id());
+            }
+        }
+        refusedStreams.clear();
+    }
+
+    private void refuseStream(ChannelHandlerContext context, int id) {
+        ChannelFuture _ =
+                resetStream(context, id, Http2Error.REFUSED_STREAM.code(), context.newPromise());
+    }
+
+    private void sendLastGoAway(ChannelHandlerContext context, Http2Error reason) {
+        writeGoAway(context, connection().remote().lastStreamCreated(), reason);
+        context.flush();
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) throws Exception {
+        super.handlerAdded(context);
+        decoder()
+                .flowController()
+                .incrementWindowSize(
+                        connection().connectionStream(),
+                        CONNECTION_WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+        if (event == ClientConnection.Event.DRAIN) {
+            drain(context, ClientConnection.DRAIN_MILLIS);
+        } else if (event == ClientConnection.Event.EVICT) {
+            sendLastGoAway(context, Http2Error.NO_ERROR);
+        } else if (event instanceof IdleStateEvent idle && idle.isFirst()) {
+            ChannelFuture _ = encoder().writePing(context, false, 0, context.newPromise());
+            client.scheduleFlush();
+        } else if (event instanceof IdleStateEvent) {
+            client.closeNow();
+        } else {
+            super.userEventTriggered(context, event);
+        }
+    }
+
+    /**
+     * Shuts down in two steps, as in RFC 9113, section 6.8. The first GOAWAY still admits every
+     * request that the client sent before it received that frame.
+     */
+    private void drain(ChannelHandlerContext context, long millis) {
+        if (!connection().goAwaySent()) {
+            sendGoAway(context, Integer.MAX_VALUE);
+        }
+        Runnable close =
+                () -> {
+                    if (context.channel().isActive()) {
+                        sendGoAway(context, connection().remote().lastStreamCreated());
+                        ChannelFuture _ = context.channel().close(); // waits for the streams
+                    }
+                };
+        client.runAfter(millis, close);
+    }
+
+    /** See {@link HttpExchange#dismissClient}. */
+    void dismiss(ChannelHandlerContext context, boolean failReconnect) {
+        if (!connection().goAwaySent()) {
+            if (failReconnect) {
+                steering.failNextConnection(client.address, System.nanoTime());
+            }
+            gracefulShutdownTimeoutMillis(-1); // A backup or a watch on this connection goes on.
+            drain(context, DISMISS_MILLIS);
+        }
+    }
+
+    private void sendGoAway(ChannelHandlerContext context, int lastStreamId) {
+        writeGoAway(context, lastStreamId, Http2Error.NO_ERROR);
+        client.scheduleFlush();
+    }
+
+    private void writeGoAway(ChannelHandlerContext context, int lastId, Http2Error reason) {
+        ChannelFuture _ =
+                goAway(context, lastId, reason.code(), Unpooled.EMPTY_BUFFER, context.newPromise());
+    }
+
+    /** Frames that were in flight when their stream closed are normal, and need no reset. */
+    @Override
+    protected void onStreamError(
+            ChannelHandlerContext context,
+            boolean outbound,
+            Throwable cause,
+            Http2Exception.StreamException error) {
+        Http2Stream stream = connection().stream(error.streamId());
+        boolean closed = stream == null || stream.state() == Http2Stream.State.CLOSED;
+        if (closed && error.error() == Http2Error.STREAM_CLOSED) {
+            return;
+        }
+        if (!outbound) {
+            client.reportRejection("HTTP/2 stream error " + error.error());
+        }
+        if (!outbound && error.error() != Http2Error.REFUSED_STREAM) {
+            floodGuard.onCallAborted();
+        }
+        if (!outbound && !connection().streamMayHaveExisted(error.streamId())) {
+            openRejectedStream(context, error.streamId());
+        }
+        super.onStreamError(context, outbound, cause, error);
+    }
+
+    @Override
+    protected void onConnectionError(
+            ChannelHandlerContext context,
+            boolean outbound,
+            Throwable cause,
+            @Nullable Http2Exception error) {
+        if (!outbound && error != null) {
+            client.reportRejection("HTTP/2 connection error " + error.error());
+        }
+        super.onConnectionError(context, outbound, cause, error);
+    }
+
+    /** Netty would close the connection at the DATA of a stream that it has never opened. */
+    private void openRejectedStream(ChannelHandlerContext context, int id) {
+        Http2Connection.Endpoint<?> remote = connection().remote();
+        int streamsMax = remote.maxActiveStreams();
+        remote.maxActiveStreams(Integer.MAX_VALUE);
+        try {
+            remote.createStream(id, /* halfClosed= */ false);
+        } catch (Http2Exception invalid) {
+            if (!Http2Exception.isStreamError(invalid)) {
+                onError(context, false, invalid);
+            }
+        } finally {
+            remote.maxActiveStreams(streamsMax);
+        }
+    }
+
+    private final class StreamListener extends Http2EventAdapter {
+        /** Netty reports all headers through this overload. */
+        @Override
+        public void onHeadersRead(
+                ChannelHandlerContext context,
+                int id,
+                Http2Headers headers,
+                int dependency,
+                short weight,
+                boolean exclusive,
+                int padding,
+                boolean endOfStream) {
+            Http2Stream stream = connection().stream(id);
+            Http2Exchange exchange = stream.getProperty(exchangeKey);
+            if (exchange == null) {
+                if (!client.entry.tryBeginCall()) {
+                    refuseStream(context, id);
+                    return;
+                }
+                exchange = new Http2Exchange(client, headers, Http2Handler.this, context, stream);
+                stream.setProperty(exchangeKey, exchange);
+                long refusedBefore = client.refusedBytes();
+                exchange.start();
+                if (client.refusedBytes() > refusedBefore
+                        && encoder().flowController().hasFlowControlled(stream)) {
+                    refusedStreams.add(stream);
+                }
+            }
+            if (endOfStream) {
+                exchange.body.receiveEnd();
+            }
+        }
+
+        @Override
+        public int onDataRead(
+                ChannelHandlerContext context,
+                int id,
+                ByteBuf data,
+                int padding,
+                boolean endOfStream) {
+            int consumed = data.readableBytes() + padding;
+            if (connection().stream(id).getProperty(exchangeKey)
+                    instanceof Http2Exchange exchange) {
+                consumed -= exchange.body.receive(data);
+                if (endOfStream) {
+                    exchange.body.receiveEnd();
+                }
+            }
+            return consumed;
+        }
+
+        @Override
+        public void onStreamClosed(Http2Stream stream) {
+            if (stream.getProperty(exchangeKey) instanceof Http2Exchange exchange) {
+                exchange.end();
+                client.entry.endCall();
+            }
+        }
+    }
+}

@@ -1,0 +1,398 @@
+package io.jangada.frontend.http;
+
+import io.jangada.frontend.memory.CallMemory;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetAddress;
+import java.nio.channels.ClosedChannelException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+import javax.net.ssl.SSLSession;
+
+/**
+ * One request and its response, over HTTP/1.1 or HTTP/2. Headers have the form of HTTP/2 in both.
+ * Owned by the connection's event loop, unless a method says otherwise.
+ */
+public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
+    public static final String TEXT = "text/plain; charset=utf-8";
+    public static final String JSON = "application/json";
+
+    private static final int HEADER_ENTRY_BYTES = 96;
+
+    final ClientConnection connection;
+    final RequestBody body;
+    final ResponseOutput output;
+    private final CallMemory memory;
+
+    private final Http2Headers headers;
+    private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+    private final AtomicInteger queuedTasks = new AtomicInteger();
+    private @Nullable Http2Headers extraResponseHeaders;
+
+    /** Whether the response was finished or abandoned, so that nothing more is written. */
+    private boolean responseClosed;
+
+    private boolean hasCall;
+
+    HttpExchange(ClientConnection connection, Http2Headers headers) {
+        this.connection = connection;
+        this.headers = headers;
+        this.memory =
+                new CallMemory(
+                        connection.memory,
+                        connection.channel.eventLoop(),
+                        heapBytesOf(headers),
+                        () -> VitalRoutes.contains(target()));
+        this.body = new RequestBody(this);
+        this.output = new ResponseOutput(this);
+    }
+
+    /** A header is kept as it has arrived, and again as gRPC's metadata. */
+    private static long heapBytesOf(Http2Headers headers) {
+        long bytes = 0;
+        for (Map.Entry<CharSequence, CharSequence> header : headers) {
+            bytes +=
+                    HEADER_ENTRY_BYTES
+                            + 2L * (header.getKey().length() + header.getValue().length());
+        }
+        return bytes;
+    }
+
+    /** Returns the owner of all that this request and its response hold in the account. */
+    public final CallMemory memory() {
+        return memory;
+    }
+
+    /** Returns a transfer that is not running yet. Its owner must stop it. */
+    public final Transfer newTransfer(Runnable onStalled) {
+        return new Transfer(connection.stalls, memory, () -> runGuarded(onStalled));
+    }
+
+    /** Returns the request's headers, whose names are in lower case. */
+    public final Http2Headers headers() {
+        return headers;
+    }
+
+    /** Returns the first value of a header, by its name in lower case. */
+    public final @Nullable String header(CharSequence name) {
+        CharSequence value = headers.get(name);
+        return value == null ? null : value.toString();
+    }
+
+    public final String method() {
+        return String.valueOf(headers.method());
+    }
+
+    /** Returns the path and the query as the client sent them. */
+    public final String target() {
+        return String.valueOf(headers.path());
+    }
+
+    /** Returns the request's body, which is discarded unless the handler reads it at once. */
+    public final RequestBody body() {
+        return body;
+    }
+
+    public abstract boolean isHttp2();
+
+    boolean isUpgraded() {
+        return false;
+    }
+
+    /** Names the way of a JSON request: {@code json}, {@code websocket} or {@code console}. */
+    public final String jsonTransport() {
+        if (isUpgraded()) {
+            return "websocket";
+        }
+        RequestTarget parsed = RequestTarget.parse(target());
+        return parsed != null && parsed.path().startsWith("/console/") ? "console" : "json";
+    }
+
+    /**
+     * Notes that a service's call answers the request, so that the {@link RefusalListener} is not
+     * called for it.
+     */
+    public final void markCall() {
+        hasCall = true;
+    }
+
+    /** See {@link RefusalListener#onRejected}. */
+    public final void reportRejection(String reason) {
+        connection.reportRejection(reason);
+    }
+
+    /** Notes that the request is rejected for overload; see {@link ReadGate}. */
+    public void markShed() {}
+
+    /** Tells an HTTP/2 client to send further requests on another connection. Open ones go on. */
+    public void dismissClient() {}
+
+    public final EventLoop eventLoop() {
+        return connection.channel.eventLoop();
+    }
+
+    public final Executor blockingExecutor() {
+        return connection.blockingExecutor;
+    }
+
+    public final ByteBufAllocator allocator() {
+        return connection.channel.alloc();
+    }
+
+    /** Returns the loopback address for a client on a Unix domain socket. */
+    public final InetAddress clientAddress() {
+        return connection.address;
+    }
+
+    /** Returns null if the connection does not use TLS. */
+    public final @Nullable SSLSession sslSession() {
+        SslHandler tls = connection.tls;
+        return tls == null ? null : tls.engine().getSession();
+    }
+
+    /**
+     * Runs {@code task} on the event loop, after the tasks that were passed earlier, and at once if
+     * that is possible. Thread-safe.
+     */
+    public final void runInOrder(Runnable task) {
+        if (queuedTasks.get() == 0 && eventLoop().inEventLoop()) {
+            task.run();
+            return;
+        }
+        queuedTasks.incrementAndGet();
+        eventLoop()
+                .execute(() -> {
+                    queuedTasks.decrementAndGet();
+                    runGuarded(task);
+                });
+    }
+
+    /**
+     * Reserves a response that can be built again. If this returns false, the caller drops the
+     * response, and {@code retry} runs on the event loop when there is room. Thread-safe.
+     */
+    public final boolean reserveResponseOrRetry(long bytes, Runnable retry) {
+        return memory.tryKeepResponse(bytes)
+                || memory.resizeOrWait(
+                        memory.response(),
+                        CallMemory.RESPONSE_COPIES * bytes,
+                        _ -> runGuarded(retry));
+    }
+
+    /** Marks the response as a stream, whose client may pause; see {@link ResponseOutput}. */
+    public final void allowPauses() {
+        output.allowPauses();
+    }
+
+    /** Adds a header to whichever response follows. */
+    public final void addResponseHeader(CharSequence name, String value) {
+        if (extraResponseHeaders == null) {
+            extraResponseHeaders = new DefaultHttp2Headers();
+        }
+        extraResponseHeaders.add(name, value);
+    }
+
+    /** Sends a whole response whose text is the status. Thread-safe. */
+    public final void respond(HttpResponseStatus status) {
+        respond(status, TEXT, status.toString());
+    }
+
+    /** Sends a whole response, or status 429 if it is long and memory is short. Thread-safe. */
+    public final void respond(HttpResponseStatus status, String contentType, String text) {
+        byte[] content = text.getBytes(StandardCharsets.UTF_8);
+        if (!memory.tryKeepResponse(content.length)) {
+            respond(HttpResponseStatus.TOO_MANY_REQUESTS);
+            return;
+        }
+        Http2Headers response =
+                new DefaultHttp2Headers()
+                        .status(status.codeAsText())
+                        .add(HttpHeaderNames.CONTENT_TYPE, contentType)
+                        .addInt(HttpHeaderNames.CONTENT_LENGTH, content.length);
+        runInOrder(() -> {
+            writeHeaders(response, false);
+            Future<?> _ = writeData(Unpooled.wrappedBuffer(content), true);
+        });
+    }
+
+    /** Writes the response's headers or, over HTTP/2 and after its data, its trailers. */
+    public final void writeHeaders(Http2Headers response, boolean last) {
+        if (responseClosed) {
+            return;
+        }
+        if (!hasCall) {
+            connection.refusals.onResponse(this, response);
+        }
+        Http2Headers extra = extraResponseHeaders;
+        extraResponseHeaders = null;
+        Future<?> written = sendHeaders(extra == null ? response : extra.add(response), last);
+        if (last) {
+            output.track(written, response.size() > 1 ? heapBytesOf(response) : 0);
+        }
+        afterWrite(written, last);
+    }
+
+    /**
+     * Writes a part of the response's body, which is one chunk in HTTP/1.1, and releases {@code
+     * data}. The result succeeds when the socket has taken it, and fails if the client has gone.
+     */
+    public final Future<?> writeData(ByteBuf data, boolean last) {
+        if (responseClosed) {
+            data.release();
+            return eventLoop().newFailedFuture(new ClosedChannelException());
+        }
+        if (isHead()) {
+            data.skipBytes(data.readableBytes());
+        }
+        int bytes = data.readableBytes();
+        Future<?> written = sendData(data, last);
+        output.track(written, bytes);
+        afterWrite(written, last);
+        return written;
+    }
+
+    /** Runs {@code action} when the socket has taken a write, and never if the write fails. */
+    public static void whenSent(Future<?> write, Runnable action) {
+        Future<?> _ =
+                write.addListener(_ -> {
+                    if (write.isSuccess()) {
+                        action.run();
+                    }
+                });
+    }
+
+    final boolean isHead() {
+        return method().equals("HEAD");
+    }
+
+    private void afterWrite(Future<?> written, boolean last) {
+        connection.scheduleFlush();
+        if (last) {
+            responseClosed = true;
+            body.discard();
+            onLastWrite(written);
+        }
+    }
+
+    /**
+     * Switches the connection to the WebSocket protocol, or responds with an error. The exchange
+     * then lasts as long as the connection.
+     *
+     * @param subprotocol the subprotocol to accept if the client offers it
+     */
+    public void upgradeToWebSocket(
+            String subprotocol, int frameBytesMax, Consumer<WebSocket> onOpen) {
+        respond(HttpResponseStatus.BAD_REQUEST, TEXT, "a WebSocket requires HTTP/1.1\n");
+    }
+
+    /** Drops what is unsent of the response. HTTP/1.1 can do so only by closing the connection. */
+    public final void reset() {
+        if (!hasEnded()) {
+            responseClosed = true;
+            body.discard();
+            sendReset();
+        }
+    }
+
+    /** Like {@link #dismissClient} and {@link #reset}, and promises that nothing was done. */
+    public final void refuse() {
+        if (!hasEnded()) {
+            responseClosed = true;
+            body.discard();
+            sendRefusal();
+        }
+    }
+
+    /** Returns whether the whole response was sent or the client has gone. Thread-safe. */
+    public final boolean hasEnded() {
+        return ended.isDone();
+    }
+
+    /** Runs {@code action} when the exchange has ended. Thread-safe. */
+    public final void whenEnded(Runnable action) {
+        CompletableFuture<?> _ = ended.thenRun(() -> runGuarded(action));
+    }
+
+    abstract Future<?> sendHeaders(Http2Headers response, boolean last);
+
+    abstract Future<?> sendData(ByteBuf data, boolean last);
+
+    abstract void onLastWrite(Future<?> written);
+
+    abstract void sendReset();
+
+    void sendRefusal() {
+        sendReset();
+    }
+
+    /**
+     * Called when the handler has read bytes that had to wait, so that the client may send more.
+     */
+    abstract void onBacklogRead(int bytes);
+
+    /** Returns whether more of the body can still arrive. */
+    abstract boolean canReceive();
+
+    /** See {@link RequestBody#expect}. */
+    void widenWindow(int bytes) {}
+
+    final void start() {
+        body.updateTransfer();
+        try {
+            if (memory.tryAdmit()) {
+                connection.handle(this);
+            } else {
+                markShed();
+                connection.refuse(this);
+            }
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            fail(fault);
+        }
+    }
+
+    final void end() {
+        responseClosed = true;
+        body.discard();
+        ended.complete(null);
+        body.updateTransfer();
+        memory.close();
+    }
+
+    private void runGuarded(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            fail(fault);
+        }
+    }
+
+    /** A bug in a handler ends its own request, and not the others of an HTTP/2 connection. */
+    final void fail(Throwable fault) {
+        log(fault);
+        reset();
+    }
+
+    static void log(Throwable fault) {
+        System.getLogger(HttpExchange.class.getName())
+                .log(
+                        System.Logger.Level.ERROR,
+                        "a request failed with an unexpected exception",
+                        fault);
+    }
+}

@@ -1,0 +1,67 @@
+package io.jangada.frontend.http;
+
+import io.jangada.frontend.memory.CallMemory;
+import io.netty.util.concurrent.Future;
+
+/**
+ * What an exchange has written and its client has not taken. Those bytes are charged to the call,
+ * and the client has to make progress while there are any. Owned by the connection's event loop.
+ */
+final class ResponseOutput {
+    /** How long a client may take nothing of a response, which may hold a revision of the store. */
+    static final int IDLE_SECONDS_MAX = 60;
+
+    /** The same for a stream of responses, whose client may work between two of them. */
+    static final int STREAM_IDLE_SECONDS_MAX = 3600;
+
+    /** A reader that takes this much in each step keeps its memory, however much that is. */
+    static final int STEP_BYTES_MAX = 128 << 10;
+
+    final WriteSlicer slicer;
+
+    private final CallMemory memory;
+    private final Transfer transfer;
+    private long unsentBytes;
+    private int unsentWrites;
+
+    ResponseOutput(HttpExchange exchange) {
+        this.slicer = WriteSlicer.of(exchange.connection.channel);
+        if (!exchange.isHttp2()) {
+            slicer.reportTo(this);
+        }
+        this.memory = exchange.memory();
+        this.transfer = exchange.newTransfer(exchange::reset);
+        transfer.setLimits(IDLE_SECONDS_MAX, STEP_BYTES_MAX);
+    }
+
+    void allowPauses() {
+        transfer.setLimits(STREAM_IDLE_SECONDS_MAX, STEP_BYTES_MAX);
+    }
+
+    /** Counts a write until it succeeds or fails. */
+    void track(Future<?> written, long bytes) {
+        unsentWrites++;
+        unsentBytes += bytes;
+        memory.setUnsentBytes(unsentBytes);
+        transfer.start();
+        Future<?> _ = written.addListener(_ -> onWritten(bytes));
+    }
+
+    /** Counts a part of a write that the socket has taken. */
+    void advance(int bytes) {
+        transfer.advance(bytes);
+    }
+
+    /** Call this when everything is sent, but the call lasts until the client closes it. */
+    void releaseResponse() {
+        memory.response().clear();
+    }
+
+    private void onWritten(long bytes) {
+        unsentBytes -= bytes;
+        memory.setUnsentBytes(unsentBytes);
+        if (--unsentWrites == 0) {
+            transfer.complete();
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.jangada.frontend.http;
+
+import io.jangada.frontend.memory.CallMemory;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The progress of a request or a response, while it is the client's turn to move it. A transfer
+ * that stalls loses its call. Owned by the connection's event loop.
+ */
+public final class Transfer {
+    /** How long a request, or a watch that pins history, may move nothing. */
+    public static final int IDLE_SECONDS_MAX = 30;
+
+    /** How long it may take for one step while other calls lack the memory that it holds. */
+    public static final int STEP_SECONDS_MAX = 3;
+
+    /** A step is this fraction of that memory, so a trickle cannot keep it either. */
+    static final int STEPS = 32;
+
+    /** Ends a stalled upload before a call with etcdctl's timeout of 5 s gives up waiting. */
+    static final int URGENT_STEP_SECONDS_MAX = 2;
+
+    private final StallMonitor monitor;
+    private final CallMemory memory;
+    private final Runnable onStalled;
+    private int idleSecondsMax = IDLE_SECONDS_MAX;
+    private long stepBytesMax = Long.MAX_VALUE;
+    private boolean upload;
+    private boolean running;
+    private int idleSeconds;
+    private int stepSeconds;
+    private long stepBytes;
+
+    // Its neighbours in the list of the monitor, while it runs.
+    @Nullable Transfer older;
+    @Nullable Transfer newer;
+
+    Transfer(StallMonitor monitor, CallMemory memory, Runnable onStalled) {
+        this.monitor = monitor;
+        this.memory = memory;
+        this.onStalled = onStalled;
+    }
+
+    /** Replaces the limits of a request. */
+    void setLimits(int newIdleSecondsMax, long newStepBytesMax) {
+        idleSecondsMax = newIdleSecondsMax;
+        stepBytesMax = newStepBytesMax;
+    }
+
+    /** See {@link #isBehindOtherUploads}. */
+    void markUpload() {
+        upload = true;
+    }
+
+    /** A client may send the requests of a connection one after another, as gRPC's C core does. */
+    private boolean isBehindOtherUploads() {
+        return upload
+                && stepSeconds <= IDLE_SECONDS_MAX
+                && monitor.hasUploadProgress(stepSecondsMax());
+    }
+
+    private int stepSecondsMax() {
+        return upload && memory.blocksUrgentUpload() ? URGENT_STEP_SECONDS_MAX : STEP_SECONDS_MAX;
+    }
+
+    /** Starts or continues to wait for the client. Idempotent. */
+    public void start() {
+        if (!running) {
+            running = true;
+            monitor.add(this);
+        }
+    }
+
+    /** Counts bytes that the client has sent or taken. */
+    public void advance(long bytes) {
+        if (bytes > 0) {
+            idleSeconds = 0;
+            stepBytes += bytes;
+        }
+    }
+
+    /** Stops waiting: the transfer is complete, or it is the member's turn. Idempotent. */
+    public void stop() {
+        if (running) {
+            running = false;
+            monitor.remove(this);
+        }
+    }
+
+    /** Stops, and gives the client its full time again at the next start. */
+    void complete() {
+        stop();
+        idleSeconds = 0;
+        stepSeconds = 0;
+        stepBytes = 0;
+    }
+
+    /** Seconds are counted, not measured, so that a pause of the member is no client's stall. */
+    void onSecondPassed() {
+        if (stepBytes >= stepBytesMax || stepBytes > memory.bytes() / STEPS) {
+            stepBytes = 0;
+            stepSeconds = 0;
+        }
+        idleSeconds++;
+        stepSeconds++;
+        boolean stalled =
+                idleSeconds > (memory.pinsHistory() ? IDLE_SECONDS_MAX : idleSecondsMax)
+                        || (stepSeconds > stepSecondsMax()
+                                && !isBehindOtherUploads()
+                                && memory.isContended());
+        if (running && stalled) {
+            complete();
+            if (upload) {
+                memory.onUploadStalled();
+            }
+            onStalled.run();
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package io.jangada.frontend.memory;
+
+import com.sun.management.OperatingSystemMXBean;
+
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What the launcher has told this JVM about its memory. */
+public final class HeapSizing {
+    /** Repeats an {@code -Xmx} that was derived from a budget, and that the member may change. */
+    static final String HEAP_PROPERTY = "jangada.heapBytes";
+
+    /** The memory limit of the process's cgroup. */
+    private static final String LIMIT_PROPERTY = "jangada.memoryLimitBytes";
+
+    private static final long MIB = MemoryBudget.MIB;
+
+    private HeapSizing() {}
+
+    /** Returns the container's memory limit, or 0 if there is none. */
+    public static long limitBytes() {
+        return Long.getLong(LIMIT_PROPERTY, 0);
+    }
+
+    /** Returns the heap that was derived for this JVM, or 0 if the user's options set the heap. */
+    public static long derivedHeapBytes() {
+        long derived = Long.getLong(HEAP_PROPERTY, 0);
+        // A later option may have replaced it. Some collectors do not report a survivor space.
+        boolean applies = Math.abs(Runtime.getRuntime().maxMemory() - derived) <= derived / 8;
+        return applies ? derived : 0;
+    }
+
+    /** Returns the JVM options for a heap that the member may change, as the launcher has them. */
+    public static List<String> options(long budgetBytes, long heapBytes) {
+        List<String> options = new ArrayList<>();
+        options.add("-Xms" + MemoryBudget.heapShare(budgetBytes) / MIB + "m");
+        options.add("-Xmx" + heapBytes / MIB + "m");
+        options.add("-D" + HEAP_PROPERTY + "=" + heapBytes);
+        if (budgetBytes < 320 * MIB) { // It has no room for C2's profiles, arenas and code.
+            options.add("-XX:TieredStopAtLevel=1");
+        }
+        return options;
+    }
+
+    /** Returns the container's limit, or else the host's memory. */
+    public static long availableBytes() {
+        return limitBytes() > 0 ? limitBytes() : Host.MEMORY_BYTES;
+    }
+
+    /** A holder, because an ordinary restart should not wait for the management classes. */
+    private static final class Host {
+        static final long MEMORY_BYTES =
+                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
+                        .getTotalMemorySize();
+    }
+}

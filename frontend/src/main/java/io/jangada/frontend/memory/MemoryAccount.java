@@ -1,0 +1,392 @@
+package io.jangada.frontend.memory;
+
+import io.jangada.frontend.memory.MemoryKind.Mode;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The memory whose amount a member's clients decide. Whatever allocates it holds a {@link
+ * Reservation} first. Thread-safe.
+ *
+ * <p>A kind that calls wait for has two lanes, each with half of its guarantee, so that large
+ * reservations never hold up small ones. A large lane always admits one reservation, so every wait
+ * ends. The size limit of that request or response bounds the overdraft.
+ */
+public final class MemoryAccount {
+    /** A reservation up to this size is small. */
+    public static final long SMALL_BYTES_MAX = 32 << 10;
+
+    /** The last quarter of a small lane's guarantee is for clients that hold no more than this. */
+    static final long LIGHT_CLIENT_BYTES_MAX = 64 << 10;
+
+    /** See {@link Reservation#tryOverdraw}. */
+    private static final int OVERDRAFT_PARTS = 8;
+
+    /** Bounds the overdraft of {@link #drainsLane}. */
+    private static final int WAITING_BYTES_PER_ACTIVE_BYTE = 6;
+
+    /** The overdraft for small reservations that cannot wait; see {@link FairShare}. */
+    private static final int HEADROOM_PARTS = 4;
+
+    /** For how long a lane counts as contended after it has refused a reservation. */
+    static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final long partBytes;
+    private final long commonBytes;
+    private final String advice;
+    private final LongSupplier nanoClock;
+    private final List<ReservationLane> lanes = new ArrayList<>();
+
+    // Guarded by this.
+    private long borrowedBytes;
+    private long usedHeadroomBytes;
+    private int waiterCount;
+
+    /**
+     * @param advice how the operator gets more memory, as the last clause of an error message
+     */
+    public MemoryAccount(long totalBytes, String advice, LongSupplier nanoClock) {
+        this.partBytes = totalBytes / MemoryKind.PARTS;
+        this.advice = advice;
+        this.nanoClock = nanoClock;
+        long common = totalBytes();
+        for (MemoryKind kind : MemoryKind.values()) {
+            long guaranteed = guaranteedBytes(kind);
+            long large = kind.mode == Mode.WAITING ? guaranteed / 2 : 0;
+            lanes.add(new ReservationLane(kind, true, large, nanoClock.getAsLong()));
+            lanes.add(new ReservationLane(kind, false, guaranteed - large, nanoClock.getAsLong()));
+            common -= guaranteed;
+        }
+        this.commonBytes = common;
+    }
+
+    public static MemoryAccount of(MemoryBudget budget) {
+        return new MemoryAccount(budget.accountBytes(), budget.advice(), System::nanoTime);
+    }
+
+    public ClientMemory newClient() {
+        return new ClientMemory(this, lanes.size());
+    }
+
+    /** How the operator gets more memory, as the last clause of an error message. */
+    public String advice() {
+        return advice;
+    }
+
+    public long totalBytes() {
+        return partBytes * MemoryKind.PARTS;
+    }
+
+    public long guaranteedBytes(MemoryKind kind) {
+        return partBytes * kind.guaranteedParts;
+    }
+
+    /** Returns the most that {@code kind} can hold, while the others keep to their guarantees. */
+    public long bytesMax(MemoryKind kind) {
+        return guaranteedBytes(kind)
+                + Math.min(partBytes * kind.borrowedPartsMax, commonBytesFor(kind));
+    }
+
+    public synchronized long usedBytes(MemoryKind kind) {
+        return lane(kind, true).usedBytes + lane(kind, false).usedBytes;
+    }
+
+    /** Returns what a large reservation of {@code kind} can get without an overdraft. */
+    public synchronized long freeBytes(MemoryKind kind) {
+        return freeBytes(laneFor(kind, Long.MAX_VALUE));
+    }
+
+    /** Returns what {@link #freeBytes} can become while the kinds that last keep their memory. */
+    public synchronized long attainableBytes(MemoryKind kind) {
+        long common = commonBytesFor(kind);
+        for (ReservationLane lane : lanes) {
+            common -= lane.kind.mode == Mode.LASTING ? lane.borrowedBytes() : 0;
+        }
+        return laneFor(kind, Long.MAX_VALUE).guaranteedBytes
+                + Math.clamp(common, 0, partBytes * kind.borrowedPartsMax);
+    }
+
+    /** Returns the number of reservations that wait for {@code kind}. */
+    public synchronized int waiterCount(MemoryKind kind) {
+        return lane(kind, true).waiterCount() + lane(kind, false).waiterCount();
+    }
+
+    private ReservationLane lane(MemoryKind kind, boolean large) {
+        return lanes.get(ReservationLane.indexOf(kind, large));
+    }
+
+    ReservationLane laneFor(MemoryKind kind, long bytes) {
+        return lane(kind, kind.mode == Mode.WAITING && bytes > SMALL_BYTES_MAX);
+    }
+
+    private long commonBytesFor(MemoryKind kind) {
+        return commonBytes - partBytes * kind.mode.sparedParts;
+    }
+
+    private long freeBytes(ReservationLane lane) {
+        return Math.max(0, lane.guaranteedBytes - lane.usedBytes)
+                + Math.max(0, lendableBytes(lane.kind));
+    }
+
+    /** Negative during an overdraft. */
+    private long lendableBytes(MemoryKind kind) {
+        return Math.min(
+                commonBytesFor(kind) - borrowedBytes,
+                partBytes * kind.borrowedPartsMax - borrowedBytes(kind));
+    }
+
+    private long borrowedBytes(MemoryKind kind) {
+        return lane(kind, true).borrowedBytes() + lane(kind, false).borrowedBytes();
+    }
+
+    private boolean fits(Reservation reservation, ReservationLane lane, long bytes) {
+        long held = reservation.bytesIn(lane);
+        long kept = bytesKeptForOthers(reservation, lane, bytes);
+        boolean alone = lane.activeBytes() == (reservation.waiter == null ? held : 0);
+        return bytes - held <= freeBytes(lane) - kept
+                || (alone && lane.kind.mode == Mode.WAITING)
+                || (held > 0 && drainsLane(lane, bytes));
+    }
+
+    /**
+     * Begun responses that wait to grow can fill their lane. One at a time, each at the speed of
+     * its client, they would take very long, so several may overdraw it.
+     */
+    private static boolean drainsLane(ReservationLane lane, long bytes) {
+        long heldByWaiters = lane.usedBytes - lane.activeBytes();
+        return lane.kind == MemoryKind.RESPONSES
+                && lane.activeBytes() + bytes <= heldByWaiters / WAITING_BYTES_PER_ACTIVE_BYTE;
+    }
+
+    /** A large upload leaves room for a smaller one, because it takes seconds to detect a stall. */
+    private static long bytesKeptForOthers(
+            Reservation reservation, ReservationLane lane, long bytes) {
+        if (lane.large) {
+            return lane.kind == MemoryKind.UPLOADS && bytes / 4 > SMALL_BYTES_MAX ? bytes / 4 : 0;
+        }
+        return isLight(reservation, lane, bytes) ? 0 : lane.guaranteedBytes / 4;
+    }
+
+    private static boolean isLight(Reservation reservation, ReservationLane lane, long bytes) {
+        long others = reservation.client.usedBytes[lane.index] - reservation.bytesIn(lane);
+        return !lane.large && others + bytes <= LIGHT_CLIENT_BYTES_MAX;
+    }
+
+    boolean resize(Reservation reservation, long bytes, @Nullable Runnable onGranted) {
+        boolean resized;
+        List<Runnable> granted;
+        synchronized (this) {
+            if (reservation.closed) {
+                return true;
+            }
+            endWait(reservation, /* served= */ false);
+            ReservationLane lane = laneFor(reservation.lane.kind, bytes);
+            boolean hasTurn = lane.waiterCount() == 0 || isLight(reservation, lane, bytes);
+            resized = bytes <= reservation.bytes || (hasTurn && fits(reservation, lane, bytes));
+            if (resized) {
+                move(reservation, bytes);
+            } else if (onGranted == null) {
+                lane.onDenied(reservation.client, nanoClock.getAsLong() + CONTENDED_NANOS);
+            } else {
+                reservation.waiter = lane.enqueue(reservation, bytes, onGranted);
+                reservation.waitStartNanos = nanoClock.getAsLong();
+                waiterCount++;
+            }
+            granted = serveWaiters();
+        }
+        granted.forEach(Runnable::run);
+        return resized;
+    }
+
+    boolean overdraw(Reservation reservation, long bytes) {
+        List<Runnable> granted;
+        synchronized (this) {
+            if (reservation.closed) {
+                return true;
+            }
+            ReservationLane lane = laneFor(reservation.lane.kind, bytes);
+            if (bytes > reservation.bytes
+                    && !fits(reservation, lane, bytes)
+                    && !fitsOverdraft(reservation, lane, bytes)) {
+                lane.onDenied(reservation.client, nanoClock.getAsLong() + CONTENDED_NANOS);
+                return false;
+            }
+            endWait(reservation, /* served= */ false);
+            move(reservation, bytes);
+            granted = serveWaiters();
+        }
+        granted.forEach(Runnable::run);
+        return true;
+    }
+
+    /** Half of the overdraft is for clients that hold little else. */
+    private boolean fitsOverdraft(Reservation reservation, ReservationLane lane, long bytes) {
+        long held = reservation.bytesIn(lane);
+        boolean light = reservation.client.usedBytes[lane.index] - held <= LIGHT_CLIENT_BYTES_MAX;
+        long overdrawn = Math.clamp(-lendableBytes(lane.kind), 0, borrowedBytes(lane.kind));
+        return bytes - held
+                <= freeBytes(lane) + partBytes * OVERDRAFT_PARTS / (light ? 1 : 2) - overdrawn;
+    }
+
+    long headroomBytes() {
+        return partBytes * HEADROOM_PARTS;
+    }
+
+    /** Grows a reservation whose kind is full, if the headroom's use stays within {@code level}. */
+    synchronized boolean tryGrowIntoHeadroom(Reservation reservation, long bytes, long level) {
+        if (reservation.closed) {
+            return true;
+        }
+        long growth = bytes - reservation.bytes;
+        if (bytes > SMALL_BYTES_MAX || usedHeadroomBytes + growth > level) {
+            return false;
+        }
+        move(reservation, bytes);
+        reservation.headroomBytes += growth;
+        usedHeadroomBytes += growth;
+        return true;
+    }
+
+    void force(Reservation reservation, long bytes, boolean close) {
+        List<Runnable> granted;
+        synchronized (this) {
+            if (reservation.closed) {
+                return;
+            }
+            reservation.closed = close;
+            endWait(reservation, /* served= */ false);
+            if (bytes == 0 && reservation.lane.large) {
+                reservation.lane.onReleased(reservation, nanoClock.getAsLong());
+            }
+            move(reservation, bytes);
+            granted = serveWaiters();
+        }
+        granted.forEach(Runnable::run);
+    }
+
+    void expedite(Reservation reservation) {
+        List<Runnable> granted;
+        synchronized (this) {
+            ReservationLane.Waiter waiter = reservation.waiter;
+            if (waiter != null) {
+                reservation.waiter = waiter.lane().expedite(waiter);
+            }
+            granted = serveWaiters();
+        }
+        granted.forEach(Runnable::run);
+    }
+
+    boolean cancelWait(Reservation reservation) {
+        List<Runnable> granted;
+        synchronized (this) {
+            ReservationLane.Waiter waiter = reservation.waiter;
+            if (waiter == null) {
+                return false;
+            }
+            waiter.lane().onDenied(reservation.client, nanoClock.getAsLong() + CONTENDED_NANOS);
+            endWait(reservation, /* served= */ false);
+            granted = serveWaiters();
+        }
+        granted.forEach(Runnable::run);
+        return true;
+    }
+
+    /**
+     * A lane that borrows holds memory that any other lane could use.
+     *
+     * @param ignored a client whose needs in the reservation's own lane do not count
+     */
+    synchronized boolean isContended(Reservation reservation, @Nullable ClientMemory ignored) {
+        ReservationLane own = reservation.lane;
+        long nowNanos = nanoClock.getAsLong();
+        return own.borrowedBytes() > 0
+                ? lanes.stream()
+                        .anyMatch(lane ->
+                                lane.lacksMemory(lane.equals(own) ? ignored : null, nowNanos))
+                : own.lacksMemory(ignored, nowNanos);
+    }
+
+    synchronized boolean hasUrgentWaiterBehind(Reservation holder) {
+        return holder.bytes > 0 && holder.lane.hasUrgentWaiter();
+    }
+
+    /** The holder releases its memory next, which serves the waiters in the new order. */
+    synchronized void onStalled(Reservation holder) {
+        if (holder.bytes > 0) {
+            holder.lane.onHolderStalled();
+        }
+    }
+
+    private void endWait(Reservation reservation, boolean served) {
+        ReservationLane.Waiter waiter = reservation.waiter;
+        if (waiter != null) {
+            waiter.lane().dequeue(waiter, served);
+            reservation.waiter = null;
+            waiterCount--;
+        }
+    }
+
+    private void move(Reservation reservation, long bytes) {
+        move(reservation, bytes, /* lifoTurn= */ false);
+    }
+
+    private void move(Reservation reservation, long bytes, boolean lifoTurn) {
+        long returned = Math.clamp(reservation.bytes - bytes, 0, reservation.headroomBytes);
+        reservation.headroomBytes -= returned;
+        usedHeadroomBytes -= returned;
+        add(reservation, -reservation.bytes);
+        reservation.grantedInLifoTurn = lifoTurn;
+        reservation.lane = laneFor(reservation.lane.kind, bytes);
+        reservation.bytes = bytes;
+        if (reservation.lane.large) {
+            reservation.resizedNanos = nanoClock.getAsLong();
+        }
+        add(reservation, bytes);
+    }
+
+    private void add(Reservation reservation, long bytes) {
+        ReservationLane lane = reservation.lane;
+        borrowedBytes -= lane.borrowedBytes();
+        lane.usedBytes += bytes;
+        lane.lifoBytes += reservation.grantedInLifoTurn ? bytes : 0;
+        borrowedBytes += lane.borrowedBytes();
+        reservation.client.usedBytes[lane.index] += bytes;
+    }
+
+    private List<Runnable> serveWaiters() {
+        if (waiterCount == 0) {
+            return List.of();
+        }
+        List<Runnable> granted = new ArrayList<>();
+        for (ReservationLane.Waiter next = nextThatFits(); next != null; next = nextThatFits()) {
+            boolean lifoTurn = next.lane().isLifoTurn();
+            endWait(next.reservation(), /* served= */ true);
+            move(next.reservation(), next.bytes(), lifoTurn);
+            granted.add(next.onGranted());
+        }
+        return granted;
+    }
+
+    /**
+     * Of the waiters that fit, prefers the one whose lane has borrowed least. A long queue would
+     * otherwise take back all that its lane frees. Among equals it prefers the later kinds, whose
+     * calls release the earlier ones.
+     */
+    private ReservationLane.@Nullable Waiter nextThatFits() {
+        ReservationLane.Waiter best = null;
+        for (ReservationLane lane : lanes) {
+            ReservationLane.Waiter next = lane.next();
+            if (next != null
+                    && (best == null || lane.borrowedBytes() <= best.lane().borrowedBytes())
+                    && fits(next.reservation(), lane, next.bytes())) {
+                best = next;
+            }
+        }
+        return best;
+    }
+}

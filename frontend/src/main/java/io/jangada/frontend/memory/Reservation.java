@@ -1,0 +1,101 @@
+package io.jangada.frontend.memory;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bytes of one kind that one owner holds in the account. Any change of size ends a wait. A closed
+ * reservation stays empty, and reports every change as successful, since its call drops whatever it
+ * still produces. Thread-safe.
+ */
+public final class Reservation implements AutoCloseable {
+    final ClientMemory client;
+
+    // Guarded by the account's lock.
+    ReservationLane lane;
+    volatile long bytes;
+    ReservationLane.@Nullable Waiter waiter;
+    boolean closed;
+    long headroomBytes;
+    boolean grantedInLifoTurn;
+    long waitStartNanos;
+
+    /** When it last got its size, if that is large. */
+    long resizedNanos;
+
+    /** Whether its call can wait only briefly. Set before the first change of size. */
+    boolean urgent;
+
+    /** Called when the call's deadline ends a wait. Guarded by the owning call's lock. */
+    CallMemory.@Nullable WaitListener deadlineListener;
+
+    Reservation(ClientMemory client, ReservationLane lane) {
+        this.client = client;
+        this.lane = lane;
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+
+    long bytesIn(ReservationLane other) {
+        return lane.index == other.index ? bytes : 0;
+    }
+
+    /** Returns false, and keeps the size, if there is no room. Shrinking always succeeds. */
+    public boolean tryResize(long newBytes) {
+        return client.account().resize(this, newBytes, null);
+    }
+
+    /**
+     * Returns true if the size has changed at once. Otherwise it changes when there is room.
+     *
+     * @param onGranted runs after a wait, on the thread that has made room; it must only hand over
+     *     to another thread, and take no lock
+     */
+    public boolean resizeOrWait(long newBytes, Runnable onGranted) {
+        return client.account().resize(this, newBytes, onGranted);
+    }
+
+    /** Returns false if the reservation does not wait, for instance because it was just granted. */
+    public boolean cancelWait() {
+        return client.account().cancelWait(this);
+    }
+
+    /**
+     * Like {@link #tryResize}, for memory that is already allocated, so that waiting would save
+     * nothing. It passes the queue, and may overdraw its kind by a sixteenth of the account.
+     */
+    public boolean tryOverdraw(long newBytes) {
+        return client.account().overdraw(this, newBytes);
+    }
+
+    /** Moves a wait, if any, to the front of its queue. It is for owners that release soon. */
+    public void expedite() {
+        client.account().expedite(this);
+    }
+
+    /** Counts memory that cannot be refused, such as applied state. Others then get less. */
+    public void forceResize(long newBytes) {
+        client.account().force(this, newBytes, /* close= */ false);
+    }
+
+    /** Gives the bytes back. The reservation may grow again. */
+    public void clear() {
+        forceResize(0);
+    }
+
+    /** Returns whether others lack memory that this reservation holds. */
+    public boolean isContended() {
+        return bytes > 0 && client.account().isContended(this, null);
+    }
+
+    /** Like {@link #isContended}, but leaves out its client's other needs in the same lane. */
+    boolean isContendedByOtherClients() {
+        return bytes > 0 && client.account().isContended(this, client);
+    }
+
+    @Override
+    public void close() {
+        client.account().force(this, 0, /* close= */ true);
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * A member's memory budget, the account in which calls reserve memory, and the means to give its
+ * JVM the heap that it needs.
+ */
+@NullMarked
+package io.jangada.frontend.memory;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,164 @@
+package io.jangada.frontend.streaming;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.HeapCost;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * A response that is encoded piece by piece while the client reads it. It passes the interceptors
+ * in the place of the protobuf object, and the transport closes it when it is sent or the client
+ * has gone. A call that has ended may drop it, so its creator also closes it when the call ends.
+ * Thread-safe.
+ */
+public final class StreamedMessage implements AutoCloseable {
+    /** Below half of G1's smallest region, so that a piece is an ordinary young object. */
+    public static final int PIECE_BYTES = 128 << 10;
+
+    /** The largest message that protobuf can parse. */
+    public static final long BYTES_MAX = Integer.MAX_VALUE;
+
+    private final MessageLayout layout;
+    private final Executor executor;
+    private final Function<Throwable, Status> statusOfFault;
+    private final Runnable release;
+
+    private volatile @Nullable Deadline deadline;
+    private volatile @Nullable ElementMemory elementMemory;
+
+    // Guarded by this.
+    private boolean encoding;
+    private boolean closed;
+
+    record Deadline(long atNanos, Status status) {}
+
+    /**
+     * @param executor encodes the pieces; it may block, and must not reject a task
+     * @param statusOfFault returns the status that ends the call if an element cannot be loaded
+     * @param release runs once on {@code executor} when no more elements will be loaded
+     * @throws IllegalArgumentException if the layout is larger than {@link #BYTES_MAX}
+     */
+    public StreamedMessage(
+            MessageLayout layout,
+            Executor executor,
+            Function<Throwable, Status> statusOfFault,
+            Runnable release) {
+        if (layout.bytes() > BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    "a message has at most %d bytes, was %d".formatted(BYTES_MAX, layout.bytes()));
+        }
+        this.layout = layout;
+        this.executor = executor;
+        this.statusOfFault = statusOfFault;
+        this.release = release;
+    }
+
+    /**
+     * Returns the memory that sending {@code layout} takes: a piece, its copy for the socket, and
+     * one loaded element with a slice of its encoding.
+     */
+    public static long workingBytes(MessageLayout layout, boolean json) {
+        long sliceBytes = Math.min(layout.elementBytesMax(), PieceEncoder.SLICE_BYTES);
+        return 2L * PIECE_BYTES
+                + HeapCost.ofArray(layout.elementBytesMax())
+                + sliceBytes * (json ? 2 : 1);
+    }
+
+    /**
+     * Lets the message drop a large element while it waits for its client, and load it again. When
+     * the message is sent, the response of {@code call} must have reserved {@link #workingBytes},
+     * and only the message may resize it from then on.
+     */
+    public void allowReloading(CallMemory call) {
+        if (ElementMemory.isWorthReleasing(layout)) {
+            elementMemory = new ElementMemory(call, layout);
+        }
+    }
+
+    /** Sends this message as the next response of a call whose responses have the layout's type. */
+    @SuppressWarnings("unchecked") // Interceptors and transports do not depend on the type.
+    public void sendTo(StreamObserver<?> out) {
+        ((StreamObserver<Object>) out).onNext(this);
+    }
+
+    /** Returns the size in protobuf's encoding. */
+    public int bytes() {
+        return (int) layout.bytes();
+    }
+
+    /**
+     * Ends the call with {@code status} unless the message is sent by {@code System.nanoTime()}.
+     */
+    public void setDeadline(long atNanos, Status status) {
+        deadline = new Deadline(atNanos, status);
+    }
+
+    /** Releases the source of the elements, after the piece that is being encoded. Idempotent. */
+    @Override
+    public void close() {
+        synchronized (this) {
+            boolean deferred = closed || encoding;
+            closed = true;
+            if (deferred) {
+                return;
+            }
+        }
+        executor.execute(release);
+    }
+
+    /** Releases a response of any type that will not be sent. */
+    public static void drop(@Nullable Object response) {
+        if (response instanceof StreamedMessage streamed) {
+            streamed.close();
+        }
+    }
+
+    MessageLayout layout() {
+        return layout;
+    }
+
+    Executor executor() {
+        return executor;
+    }
+
+    @Nullable Deadline deadline() {
+        return deadline;
+    }
+
+    @Nullable ElementMemory elementMemory() {
+        return elementMemory;
+    }
+
+    synchronized boolean isClosed() {
+        return closed;
+    }
+
+    Status statusOf(Throwable fault) {
+        return statusOfFault.apply(fault);
+    }
+
+    /** Returns false if the message is closed. Otherwise {@link #endPiece} must follow. */
+    synchronized boolean tryBeginPiece() {
+        if (closed) {
+            return false;
+        }
+        encoding = true;
+        return true;
+    }
+
+    /** Called on the executor. */
+    void endPiece() {
+        synchronized (this) {
+            encoding = false;
+            if (!closed) {
+                return;
+            }
+        }
+        release.run();
+    }
+}

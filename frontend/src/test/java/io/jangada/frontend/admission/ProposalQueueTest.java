@@ -1,0 +1,126 @@
+package io.jangada.frontend.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.ClientMemory;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.netty.channel.embedded.EmbeddedChannel;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+final class ProposalQueueTest {
+    private static final String BUSY = "busy";
+    private static final String APPLIED = "applied";
+
+    private final MemoryAccount account = new MemoryAccount(128 << 20, "", () -> 0);
+    private final EmbeddedChannel loop = new EmbeddedChannel();
+    private int room;
+    private int leaderRefusals;
+    private long nowNanos;
+    private final ProposalQueue queue = new ProposalQueue(() -> room == 0, () -> nowNanos);
+
+    private CallMemory newCall(ClientMemory client) {
+        CallMemory call = new CallMemory(client, loop.eventLoop(), 0, () -> false);
+        assertThat(call.tryAdmit()).isTrue();
+        return call;
+    }
+
+    private CallMemory lastOfCalls(int count) {
+        ClientMemory client = account.newClient();
+        for (int i = 1; i < count; i++) {
+            var _ = newCall(client);
+        }
+        return newCall(client);
+    }
+
+    private List<String> write(CallMemory call) {
+        List<String> outcomes = new ArrayList<>();
+        queue.submit(call, loop.eventLoop(), this::propose, BUSY, outcomes::add);
+        return outcomes;
+    }
+
+    private void propose(Consumer<String> report) {
+        if (room == 0 || leaderRefusals-- > 0) {
+            report.accept(BUSY);
+        } else {
+            room--;
+            report.accept(APPLIED);
+        }
+    }
+
+    private void poll() {
+        loop.advanceTimeBy(ProposalQueue.POLL_MILLIS, TimeUnit.MILLISECONDS);
+        loop.runPendingTasks();
+    }
+
+    @Test
+    void connectionWithFewCallsGetsTheNextRoomWhileOneWithManyIsRefused() {
+        List<String> light = write(lastOfCalls(4));
+        assertThat(write(lastOfCalls(5))).containsExactly(BUSY);
+        assertThat(light).isEmpty();
+
+        room = 1;
+        assertThat(write(lastOfCalls(5))).containsExactly(BUSY);
+        poll();
+        assertThat(light).containsExactly(APPLIED);
+    }
+
+    @Test
+    void floodOfNewConnectionsIsRefusedAndLeavesRoomForAnEstablishedOne() {
+        for (int i = 0; i < ProposalQueue.WAITERS_MAX / 2; i++) {
+            assertThat(write(lastOfCalls(1))).isEmpty();
+        }
+        assertThat(write(lastOfCalls(1))).containsExactly(BUSY);
+
+        CallMemory first = lastOfCalls(1);
+        first.close();
+        List<String> second = write(newCall(first.client()));
+        poll();
+        room = ProposalQueue.WAITERS_MAX;
+        poll();
+        assertThat(second).containsExactly(APPLIED);
+    }
+
+    @Test
+    void waitIsLimited() {
+        CallMemory hurried = lastOfCalls(1);
+        hurried.setTimeout(0);
+        List<String> withTimeout = write(hurried);
+        List<String> withoutTimeout = write(lastOfCalls(1));
+        poll();
+        assertThat(withTimeout).containsExactly(BUSY);
+        assertThat(withoutTimeout).isEmpty();
+
+        nowNanos += ProposalQueue.WAIT_NANOS_MAX;
+        poll();
+        assertThat(withoutTimeout).containsExactly(BUSY);
+    }
+
+    @Test
+    void cancelledCallIsNeverProposed() {
+        CallMemory call = lastOfCalls(1);
+        List<String> outcomes = write(call);
+        call.close();
+        room = 1;
+        poll();
+        assertThat(outcomes).containsExactly(BUSY);
+        assertThat(room).isOne();
+    }
+
+    @Test
+    void repeatsARefusedAttemptALimitedNumberOfTimes() {
+        room = 2;
+        leaderRefusals = 2 * ProposalQueue.ATTEMPTS_MAX - 1;
+        for (String expected : List.of(BUSY, APPLIED)) {
+            List<String> outcomes = write(lastOfCalls(1));
+            poll();
+            assertThat(outcomes).containsExactly(expected);
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.jangada.frontend.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+
+import org.junit.jupiter.api.Test;
+
+final class GrpcHeadersTest {
+    @Test
+    void encodesWhatAHeaderCannotContain() {
+        assertThat(GrpcHeaders.percentEncode(" a b\r\n100% é "))
+                .isEqualTo("%20a b%0D%0A100%25 %C3%A9%20");
+    }
+
+    @Test
+    void keepsOnlyTheTextKeysThatGrpcAllows() {
+        assertThat(
+                        GrpcHeaders.toMetadata(
+                                        new DefaultHttp2Headers()
+                                                .path("/")
+                                                .add("token", "a")
+                                                .add("a!", "b")
+                                                .add("trace-bin", "AA")
+                                                .add("te", "trailers"))
+                                .keys())
+                .containsExactly("token");
+    }
+
+    @Test
+    void errorThatQuotesALongInputKeepsBothEndsAndFitsAClientsHeaders() {
+        Status error =
+                Status.INVALID_ARGUMENT.withDescription(
+                        "the name " + "€".repeat(100_000) + " is invalid");
+        assertThat(GrpcHeaders.trailers(error, new Metadata()).get("grpc-message").toString())
+                .startsWith("the name ")
+                .endsWith(" is invalid")
+                .hasSizeLessThan(7500);
+    }
+}

@@ -1,0 +1,156 @@
+package io.jangada.frontend.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.jangada.frontend.http.RequestBody.Failure;
+import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.testing.frontend.TestHttpServer;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.HttpResponseStatus;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** One upload, whose bytes and clock the test drives. */
+final class StalledRequestTest implements RequestBody.Listener {
+    private static final int LENGTH = 1 << 20;
+
+    private final MemoryAccount account = TestHttpServer.newAccount();
+    private final EmbeddedChannel client = new EmbeddedChannel();
+    private final List<HttpExchange> exchanges = new ArrayList<>();
+    private final List<Failure> failures = new ArrayList<>();
+
+    @BeforeEach
+    void startUpload() {
+        client.freezeTime();
+        new HttpServer(
+                        new HttpServer.Settings(2, 100, Duration.ZERO, ConnectionSteering.NONE),
+                        new ConnectionTable(account),
+                        exchanges::add)
+                .accept(client, new HttpServer.Port(new InetSocketAddress(0), true, null));
+        send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: " + LENGTH + "\r\n\r\n");
+        body().read(this);
+        assertThat(exchanges.getFirst().memory().reserveUpload(LENGTH, _ -> {})).isTrue();
+    }
+
+    @Override
+    public void onData(ByteBuf data) {
+        data.skipBytes(data.readableBytes());
+    }
+
+    @Override
+    public void onEnd() {}
+
+    @Override
+    public void onFailed(Failure failure) {
+        failures.add(failure);
+        exchanges.getFirst().respond(HttpResponseStatus.REQUEST_TIMEOUT);
+    }
+
+    private RequestBody body() {
+        return exchanges.getFirst().body();
+    }
+
+    private void send(String bytes) {
+        client.writeInbound(Unpooled.copiedBuffer(bytes, ISO_8859_1));
+    }
+
+    private void sendFor(int seconds, int bytesPerSecond) {
+        for (int i = 0; i < seconds && client.isOpen(); i++) {
+            send("x".repeat(bytesPerSecond));
+            client.advanceTimeBy(1, TimeUnit.SECONDS);
+            client.runPendingTasks();
+            client.runPendingTasks();
+        }
+    }
+
+    private void makeAnotherCallWait() {
+        assertThat(
+                        account.newClient()
+                                .newReservation(MemoryKind.UPLOADS)
+                                .resizeOrWait(account.totalBytes(), () -> {}))
+                .isFalse();
+    }
+
+    @Test
+    void silentClientLosesItsMemoryAndThenItsConnection() {
+        sendFor(Transfer.IDLE_SECONDS_MAX, 0);
+        assertThat(failures).isEmpty();
+        sendFor(1, 0);
+        assertThat(failures).containsExactly(Failure.STALLED);
+        assertThat(account.usedBytes(MemoryKind.UPLOADS)).isZero();
+        sendFor(Transfer.IDLE_SECONDS_MAX + 1, 0);
+        assertThat(client.isOpen()).isFalse();
+    }
+
+    @Test
+    void trickleLastsOnlyUntilAnotherCallWaits() {
+        sendFor(100, 1);
+        assertThat(failures).isEmpty();
+        makeAnotherCallWait();
+        sendFor(1, 1);
+        assertThat(failures).containsExactly(Failure.STALLED);
+        assertThat(account.waiterCount(MemoryKind.UPLOADS)).isZero();
+    }
+
+    @Test
+    void slowButSteadyClientKeepsItsMemoryWhileOthersWait() {
+        makeAnotherCallWait();
+        sendFor(45, 20_000);
+        assertThat(failures).isEmpty();
+    }
+
+    private CallMemory newWaitingCall(Duration timeout) {
+        // Its own event loop never runs, so the wait does not time out.
+        CallMemory call =
+                new CallMemory(
+                        account.newClient(), new EmbeddedChannel().eventLoop(), 0, () -> false);
+        call.setTimeout(timeout.toNanos());
+        assertThat(call.reserveUpload(account.totalBytes(), _ -> {})).isFalse();
+        return call;
+    }
+
+    @Test
+    void newCallWithAShortTimeoutGetsTheMemoryOfASilentClientInTime() {
+        for (int i = 0; i < 300; i++) {
+            makeAnotherCallWait();
+        }
+        CallMemory call = newWaitingCall(Duration.ofSeconds(5));
+        sendFor(Transfer.URGENT_STEP_SECONDS_MAX, 0);
+        assertThat(failures).isEmpty();
+        sendFor(1, 0);
+        assertThat(failures).containsExactly(Failure.STALLED);
+        assertThat(call.bytes()).isPositive();
+    }
+
+    @Test
+    void clientKeepsItsFullTimeWhileNoWaitingCallHasAShortTimeout() {
+        var _ = newWaitingCall(Duration.ofHours(1));
+        newWaitingCall(Duration.ofSeconds(5)).close();
+        sendFor(Transfer.STEP_SECONDS_MAX, 0);
+        assertThat(failures).isEmpty();
+    }
+
+    @Test
+    void neitherAPausedRequestNorAnIdleStreamIsStalled() {
+        makeAnotherCallWait();
+        body().pause();
+        sendFor(100, 0);
+        body().setIdle(true);
+        body().resume();
+        sendFor(100, 0);
+        assertThat(failures).isEmpty();
+    }
+}

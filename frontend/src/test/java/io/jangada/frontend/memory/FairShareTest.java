@@ -1,0 +1,70 @@
+package io.jangada.frontend.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The account's headroom, while the kinds that cannot wait are full. */
+final class FairShareTest {
+    private final MemoryAccount account = new MemoryAccount(24 << 20, "", () -> 0);
+    private final EmbeddedChannel loop = new EmbeddedChannel();
+    private final ClientMemory client = account.newClient();
+
+    @BeforeEach
+    void fill() {
+        for (MemoryKind kind : List.of(MemoryKind.CALLS, MemoryKind.BACKLOG)) {
+            account.newClient().newReservation(kind).forceResize(account.freeBytes(kind));
+        }
+    }
+
+    private CallMemory newCall(ClientMemory owner) {
+        return new CallMemory(owner, loop.eventLoop(), 0, () -> false);
+    }
+
+    private List<CallMemory> admitUntilRefused(Supplier<ClientMemory> clients) {
+        List<CallMemory> admitted = new ArrayList<>();
+        CallMemory next = newCall(clients.get());
+        while (next.tryAdmit()) {
+            admitted.add(next);
+            next = newCall(clients.get());
+        }
+        next.close();
+        return admitted;
+    }
+
+    @Test
+    void admitsAFewCallsOfAConnectionBesideItsOpenStreams() {
+        for (int round = 0; round < 2; round++) {
+            assertThat(admitUntilRefused(() -> client))
+                    .hasSize(FairShare.CALLS_MAX)
+                    .allMatch(call -> call.tryStayOpen(0));
+        }
+    }
+
+    @Test
+    void newConnectionsTakeHalfOfTheHeadroomAndReturnIt() {
+        for (int round = 0; round < 2; round++) {
+            List<CallMemory> flood = admitUntilRefused(account::newClient);
+            assertThat(flood.size() * CallMemory.CALL_BYTES).isEqualTo(account.headroomBytes() / 2);
+            flood.forEach(CallMemory::close);
+        }
+    }
+
+    @Test
+    void establishedConnectionGetsASmallCallDuringAFloodOfNewOnes() {
+        admitUntilRefused(() -> client).forEach(CallMemory::close);
+        var _ = admitUntilRefused(account::newClient);
+
+        CallMemory call = newCall(client);
+        assertThat(call.tryAdmit()).isTrue();
+        assertThat(call.tryReserveBacklog(MemoryAccount.SMALL_BYTES_MAX)).isTrue();
+        assertThat(call.tryReserveBacklog(MemoryAccount.SMALL_BYTES_MAX + 1)).isFalse();
+    }
+}

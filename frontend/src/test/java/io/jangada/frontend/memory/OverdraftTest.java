@@ -1,0 +1,43 @@
+package io.jangada.frontend.memory;
+
+import static io.jangada.frontend.memory.MemoryKind.RESPONSES;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class OverdraftTest {
+    private static final long MIB = 1 << 20;
+
+    private final MemoryAccount account = new MemoryAccount(128 * MIB, "", () -> 0);
+
+    private Reservation empty(MemoryKind kind) {
+        return account.newClient().newReservation(kind);
+    }
+
+    @Test
+    void overdraftPassesTheQueueAndOneClientGetsHalfOfIt() {
+        long full = account.freeBytes(RESPONSES);
+        assertThat(empty(RESPONSES).tryResize(full)).isTrue();
+        assertThat(empty(RESPONSES).resizeOrWait(MIB, () -> {})).isFalse();
+
+        ClientMemory greedy = account.newClient();
+        for (int i = 0; i < 20; i++) {
+            assertThat(greedy.newReservation(RESPONSES).tryOverdraw(MIB)).isEqualTo(i < 4);
+        }
+        for (int i = 0; i < 20; i++) {
+            assertThat(empty(RESPONSES).tryOverdraw(MIB)).isEqualTo(i < 4);
+        }
+        assertThat(account.usedBytes(RESPONSES)).isEqualTo(full + account.totalBytes() / 16);
+        assertThat(empty(RESPONSES).tryResize(4096)).as("a small response").isTrue();
+    }
+
+    @Test
+    void onlyLastingKindsLowerWhatIsAttainable() {
+        long all = account.freeBytes(RESPONSES);
+        empty(RESPONSES).forceResize(30 * MIB);
+        assertThat(account.attainableBytes(RESPONSES)).isEqualTo(all);
+        empty(MemoryKind.STATE).forceResize(account.guaranteedBytes(MemoryKind.STATE) + 10 * MIB);
+        assertThat(account.attainableBytes(RESPONSES)).isEqualTo(all - 10 * MIB);
+    }
+}

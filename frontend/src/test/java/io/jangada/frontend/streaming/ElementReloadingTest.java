@@ -1,0 +1,196 @@
+package io.jangada.frontend.streaming;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+
+import io.grpc.Status;
+import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.api.mvccpb.KeyValue;
+import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.memory.Reservation;
+import io.netty.channel.embedded.EmbeddedChannel;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** A client takes one piece at a time, on a clock that the test advances. */
+final class ElementReloadingTest {
+    private static final RangeResponse WHOLE =
+            RangeResponse.newBuilder()
+                    .addKvs(pair(5, 1_400_000))
+                    .addKvs(pair(6, 7))
+                    .addKvs(pair(200_000, 300_001))
+                    .build();
+
+    private final EmbeddedChannel channel = new EmbeddedChannel();
+    private final MemoryAccount account = new MemoryAccount(128 << 20, "", () -> 0);
+    private final CallMemory call =
+            new CallMemory(account.newClient(), channel.eventLoop(), 0, () -> false);
+    private final Reservation other = account.newClient().newReservation(MemoryKind.RESPONSES);
+    private final ByteArrayOutputStream received = new ByteArrayOutputStream();
+    private final StreamedMessage message =
+            new StreamedMessage(
+                    new MessageLayout(RangeResponse.getDescriptor())
+                            .addElements(RangeResponse.KVS_FIELD_NUMBER, new Pairs()),
+                    Runnable::run,
+                    Status::fromThrowable,
+                    () -> {});
+    private CompletableFuture<Boolean> pendingWrite = new CompletableFuture<>();
+    private int loads;
+
+    @Test
+    void loadsEachElementOnceWhileMemoryIsFree() {
+        readToEnd(start(false));
+        assertThat(loads).isEqualTo(WHOLE.getKvsCount());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void reloadedElementsContinueAtTheSameByte(boolean json) throws Exception {
+        CompletableFuture<Status> result = start(json);
+        assertThat(other.tryResize(account.totalBytes())).isFalse();
+        passTime();
+        assertThat(call.bytes()).isLessThan(320 << 10);
+        readToEnd(result);
+        assertThat(loads).isGreaterThanOrEqualTo(received.size() / StreamedMessage.PIECE_BYTES);
+        ByteString expected =
+                json
+                        ? ByteString.copyFrom(
+                                JsonEncoding.PRINTER.print(WHOLE), StandardCharsets.UTF_8)
+                        : WHOLE.toByteString();
+        assertThat(
+                        ByteString.copyFrom(received.toByteArray())
+                                .substring(json ? 0 : 5)
+                                .equals(expected))
+                .isTrue();
+    }
+
+    @Test
+    void congestedConnectionReloadsNothingForItsOwnWaitingCalls() {
+        call.setWaitsForConnection(() -> true);
+        CompletableFuture<Status> result = start(false);
+        Reservation own = call.client().newReservation(MemoryKind.RESPONSES);
+        assertThat(own.resizeOrWait(account.totalBytes(), () -> {})).isFalse();
+        readToEnd(result);
+        assertThat(loads).isEqualTo(WHOLE.getKvsCount());
+    }
+
+    @Test
+    void begunResponsePassesNewOnesAndOutwaitsTheirLimit() {
+        call.setTimeout(0);
+        CompletableFuture<Status> result = startAndLoseMemory();
+        Reservation newcomer = account.newClient().newReservation(MemoryKind.RESPONSES);
+        assertThat(newcomer.resizeOrWait(1 << 20, () -> {})).isFalse();
+        other.forceResize(
+                account.attainableBytes(MemoryKind.RESPONSES)
+                        - StreamedMessage.workingBytes(message.layout(), false));
+        assertThat(newcomer.bytes()).isZero();
+        newcomer.close();
+        readToEnd(result);
+    }
+
+    @Test
+    void severalBegunResponsesProceedWhenTheyFillTheMemory() {
+        long full = account.freeBytes(MemoryKind.RESPONSES);
+        List<Reservation> begun =
+                Stream.generate(() -> account.newClient().newReservation(MemoryKind.RESPONSES))
+                        .limit(200)
+                        .toList();
+        begun.forEach(each -> each.forceResize(full / begun.size()));
+        begun.forEach(each -> each.resizeOrWait(2 << 20, () -> {}));
+        assertThat(begun.size() - account.waiterCount(MemoryKind.RESPONSES)).isGreaterThan(2);
+        assertThat(account.usedBytes(MemoryKind.RESPONSES)).isLessThan(full + full / 6);
+    }
+
+    @Test
+    void closingTheMessageEndsItsWait() {
+        CompletableFuture<Status> result = startAndLoseMemory();
+        message.close();
+        passTime();
+        assertThat(result).isCompletedWithValue(Status.CANCELLED);
+        assertThat(account.waiterCount(MemoryKind.RESPONSES)).isZero();
+        assertThat(channel.runScheduledPendingTasks()).as("the next timer").isEqualTo(-1);
+    }
+
+    private CompletableFuture<Status> startAndLoseMemory() {
+        CompletableFuture<Status> result = start(false);
+        assertThat(other.resizeOrWait(account.freeBytes(MemoryKind.RESPONSES) + 1, () -> {}))
+                .isFalse();
+        passTime();
+        assertThat(other.bytes()).isPositive();
+        pendingWrite.complete(true);
+        passTime();
+        assertThat(loads).as("no load without memory").isOne();
+        return result;
+    }
+
+    private CompletableFuture<Status> start(boolean json) {
+        channel.freezeTime();
+        call.response().forceResize(StreamedMessage.workingBytes(message.layout(), json));
+        message.allowReloading(call);
+        PieceWriter.Sink sink =
+                (piece, _, _) -> {
+                    received.writeBytes(piece);
+                    pendingWrite = new CompletableFuture<>();
+                    return pendingWrite;
+                };
+        return json
+                ? PieceWriter.writeJson("", message, "", channel.eventLoop(), sink)
+                : PieceWriter.writeGrpc(message, channel.eventLoop(), sink);
+    }
+
+    private void passTime() {
+        channel.runPendingTasks();
+        channel.advanceTimeBy(1, TimeUnit.SECONDS);
+        channel.runPendingTasks();
+    }
+
+    private void readToEnd(CompletableFuture<Status> result) {
+        for (int i = 0; i < 100 && !result.isDone(); i++) {
+            pendingWrite.complete(true);
+            passTime();
+        }
+        assertThat(result).isCompletedWithValue(Status.OK);
+    }
+
+    private static KeyValue pair(int keyBytes, int valueBytes) {
+        byte[] bytes = new byte[keyBytes + valueBytes];
+        new Random(keyBytes).nextBytes(bytes);
+        return KeyValue.newBuilder()
+                .setKey(ByteString.copyFrom(bytes, 0, keyBytes))
+                .setValue(ByteString.copyFrom(bytes, keyBytes, valueBytes))
+                .setLease(1)
+                .build();
+    }
+
+    private final class Pairs implements MessageLayout.Elements {
+        @Override
+        public int count() {
+            return WHOLE.getKvsCount();
+        }
+
+        @Override
+        public int bytes(int index) {
+            return WHOLE.getKvs(index).getSerializedSize();
+        }
+
+        @Override
+        public Message load(int index) {
+            loads++;
+            return WHOLE.getKvs(index);
+        }
+    }
+}

@@ -1,0 +1,384 @@
+package io.jangada.frontend.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.jangada.frontend.tls.TlsFiles.Kind;
+import io.jangada.testing.frontend.OnBothTlsProviders;
+import io.jangada.tls.Authority;
+import io.jangada.tls.Tls;
+import io.jangada.tls.Trust;
+import io.jangada.transport.internal.text.ExceptionMessages;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.ImmediateExecutor;
+
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.sec.ECPrivateKey;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemWriter;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.util.ArrayList;
+import java.util.List;
+
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLParameters;
+
+/** The certificate rules on both providers, with connections in memory. */
+final class SslHandlerFactoryTest extends OnBothTlsProviders {
+    private static final String ECDSA_GCM = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256";
+
+    private final List<TlsPair> pairs = new ArrayList<>();
+    private TlsFiles files;
+
+    @BeforeEach
+    void issueValidCertificates(@TempDir Path folder) throws Exception {
+        files = new TlsFiles(folder);
+    }
+
+    @AfterEach
+    void closingFreesEveryNativeEngine() {
+        for (TlsPair pair : pairs) {
+            pair.close();
+            assertThat(ReferenceCountUtil.refCnt(pair.client.tls().engine())).isNotPositive();
+            assertThat(ReferenceCountUtil.refCnt(pair.server.tls().engine())).isNotPositive();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"P256", "P384", "RSA"})
+    void servesCommonKeys(Kind kind) throws Exception {
+        files.issue("server", kind);
+        Authority.Issued caller = files.issue("caller", kind);
+        for (String version : Tls.PROTOCOLS) {
+            files.protocols = List.of(version);
+            TlsPair pair = assertServed(connect(dialer(), port()), nativeTls);
+            assertThat(pair.client.isNative()).isEqualTo(nativeTls);
+            assertThat(pair.client.tls().applicationProtocol()).isEqualTo("h2");
+            assertThat(pair.server.tls().engine().getSession().getProtocol()).isEqualTo(version);
+            assertThat(pair.server.tls().engine().getSession().getPeerCertificates())
+                    .containsExactly(caller.certificate());
+            pair.client.send(100_000);
+            pair.deliver();
+            assertThat(pair.server.receivedBytes).isEqualTo(100_001);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UNKNOWN_CA, valid certification path",
+        "EXPIRED, NotAfter",
+        "NOT_YET_VALID, NotBefore",
+        "REVOKED, was revoked",
+        "OTHER_COMMON_NAME, is not one of the allowed names",
+        "CODE_SIGNING, Extended key usage"
+    })
+    void bothEndsRefuseADefectiveCertificateAndSayWhy(Kind defect, String reason) throws Exception {
+        for (String version : Tls.PROTOCOLS) {
+            files.protocols = List.of(version);
+            SslHandlerFactory port = port();
+            SslHandlerFactory dialer = dialer();
+            files.issue("caller", defect);
+            TlsPair refused = connect(jdkClient(), port);
+            assertRefuses(refused.server, reason);
+            assertThat(refused.client.errors.getFirst())
+                    .hasMessageFindingMatch("alert: .*certificate");
+            files.issue("caller", Kind.P256);
+            files.issue("server", defect);
+            assertRefuses(connect(dialer, port).client, reason);
+            files.issue("server", Kind.P256);
+            assertThat(assertServed(connect(dialer, port), nativeTls).client.isNative())
+                    .isEqualTo(nativeTls);
+        }
+    }
+
+    @Test
+    void refusesACallerWithoutACertificateEveryTime() throws Exception {
+        SslHandlerFactory port = port();
+        SslContext anonymous = jdkBuilder().build();
+        for (int attempt = 0; attempt < 2; attempt++) {
+            TlsPair pair = connect(anonymous, port);
+            assertThat(pair.server.receivedBytes).isZero();
+            assertThat(pair.client.errors.getFirst()).hasMessageContaining("certificate_required");
+            assertThat(ExceptionMessages.describe(pair.server.tls().handshakeFuture().cause()))
+                    .matches("peer did not return a certificate|.*Empty client certificate chain");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "db.example.org",
+                "db.example.org.",
+                "etcd_1",
+                "etcd_1.a_b",
+                "127.0.0.1",
+                "::1"
+            })
+    void dialerVerifiesTheHost(String name) throws Exception {
+        files.host = name;
+        SslHandlerFactory dialer = dialer();
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertRefuses(connect(dialer, port()).client, "No subject alternative");
+        }
+        files.authority
+                .issue(
+                        new Authority.Subject("db", List.of(name), true),
+                        files.now,
+                        files.now.plusSeconds(3600))
+                .write(files.file("server.crt"), files.file("server.key"));
+        for (String version : Tls.PROTOCOLS) {
+            files.protocols = List.of(version);
+            assertServed(connect(dialer(), port()), nativeTls);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"P521", "ED25519", "NO_SIGNATURE_USAGE", "ED25519_ISSUER"})
+    void reloadMovesToTheJdkAndBack(Kind kind) throws Exception {
+        SslHandlerFactory port = port();
+        SslHandlerFactory dialer = dialer();
+        TlsPair old = assertServed(connect(dialer, port), nativeTls);
+        files.issue("server", kind);
+        files.issue("caller", kind);
+        assertServed(connect(dialer, port), false);
+        files.issue("server", Kind.P256);
+        files.issue("caller", Kind.P256);
+        assertServed(connect(dialer, port), nativeTls);
+        old.client.send(1);
+        old.deliver();
+        assertThat(old.server.receivedBytes).isEqualTo(2);
+    }
+
+    @Test
+    void smallWritesOfOneFlushShareARecord() throws Exception {
+        TlsPair pair = assertServed(connect(dialer(), port()), nativeTls);
+        for (int i = 0; i < 99; i++) {
+            var _ = pair.server.channel.write(Unpooled.wrappedBuffer(new byte[100]));
+        }
+        pair.server.send(100);
+        ByteBuf record = (ByteBuf) pair.server.channel.outboundMessages().element();
+        assertThat(record.getUnsignedShort(3)).as("its length").isGreaterThan(10_000);
+    }
+
+    /** This is how curl refuses a server's certificate. */
+    @Test
+    void explainsAnUnencryptedAlert() throws Exception {
+        TlsPair.End server = new TlsPair.End(port().newAcceptor());
+        TlsPair.End client = new TlsPair.End(handler(jdkClient()));
+        assertThat(client.deliverTo(server)).isTrue();
+        server.channel.writeInbound(Unpooled.wrappedBuffer(new byte[] {21, 3, 3, 0, 2, 2, 48}));
+        assertThat(ExceptionMessages.describe(server.tls().handshakeFuture().cause()))
+                .matches(nativeTls ? ".*may have refused this member's certificate" : ".+");
+        server.channel.finishAndReleaseAll();
+        client.channel.finishAndReleaseAll();
+    }
+
+    @Test
+    void partialRecordStaysInTheHandlerWhereItIsCharged() throws Exception {
+        TlsPair pair = assertServed(connect(dialer(), port()), nativeTls);
+        pair.client.send(1000);
+        ByteBuf partial = pair.client.channel.<ByteBuf>readOutbound().writerIndex(500);
+        pair.server.channel.writeInbound(partial);
+        assertThat(partial.readableBytes()).isEqualTo(500);
+    }
+
+    /** Like Go's clients, this one presents its certificate only if the server names its CA. */
+    @Test
+    void namesAReloadedAuthorityToClients() throws Exception {
+        SslHandlerFactory port = port();
+        files.authority = Authority.create("next", files.now.plusSeconds(7200));
+        files.authority.own().write(files.file("ca.crt"), files.file("ca.key"));
+        Authority.Issued caller = files.issue("caller", Kind.P256);
+        assertServed(
+                connect(jdkBuilder().keyManager(caller.key(), caller.certificate()).build(), port),
+                nativeTls);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void revokedClientCannotGoOnResuming(String version) throws Exception {
+        files.protocols = List.of(version);
+        SslHandlerFactory port = port();
+        SslContext client = jdkClient();
+        TlsPair first = assertServed(connect(client, port), nativeTls);
+        if (nativeTls) {
+            files.authority.revoke(
+                    files.file("crl"), List.of(files.tls("caller").identity().certificate()));
+            assertRefuses(connect(client, port).server, "was revoked");
+        } else {
+            assertThat(
+                            first.server
+                                    .tls()
+                                    .engine()
+                                    .getSession()
+                                    .getSessionContext()
+                                    .getSessionTimeout())
+                    .isOne();
+        }
+    }
+
+    @Test
+    void servesOnlyTheListedVersionsAndSuites() throws Exception {
+        SslContext old =
+                jdkBuilder()
+                        .keyManager(files.tls("caller").identity())
+                        .protocols("TLSv1.2")
+                        .ciphers(List.of(ECDSA_GCM))
+                        .build();
+        files.suites = List.of("TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384");
+        assertThat(connect(old, port()).isServed()).isFalse();
+        files.suites = List.of("TLS_AES_128_GCM_SHA256");
+        assertThat(connect(old, port()).isServed()).isFalse();
+        assertServed(connect(jdkClient(), port()), nativeTls);
+        files.suites = List.of(ECDSA_GCM);
+        assertServed(connect(old, port()), nativeTls);
+        files.suites = List.of(ECDSA_GCM, "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384");
+        assertServed(connect(old, port()), false);
+        files.suites = List.of();
+        assertThat(connect(old, port()).server.tls().engine().getEnabledCipherSuites())
+                .noneMatch(suite -> suite.startsWith("TLS_RSA_"));
+        files.protocols = List.of("TLSv1.3");
+        assertThat(connect(old, port()).isServed()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "P256, TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
+        "RSA, " + ECDSA_GCM,
+        "RSA, TLS_AES_256_GCM_SHA384"
+    })
+    void servesTls13WhenNoSuiteOfTls12FitsTheKey(Kind kind, String suite) throws Exception {
+        files.issue("server", kind);
+        files.issue("caller", kind);
+        files.suites = List.of("TLS_AES_128_GCM_SHA256", suite);
+        assertServed(connect(dialer(), port()), nativeTls);
+        files.protocols = List.of("TLSv1.2");
+        files.suites = List.of(kind == Kind.RSA ? ECDSA_GCM : suite);
+        assertThat(connect(jdkClient(), port()).isServed()).isFalse();
+    }
+
+    /** OpenSSL and kubeadm write keys as SEC 1 and PKCS #1. */
+    @ParameterizedTest
+    @EnumSource(names = {"P256", "RSA"})
+    void servesKeysInTraditionalFormats(Kind kind) throws Exception {
+        PrivateKeyInfo key =
+                PrivateKeyInfo.getInstance(files.issue("server", kind).key().getEncoded());
+        ASN1Encodable bare = key.parsePrivateKey();
+        if (kind == Kind.P256) {
+            bare =
+                    new ECPrivateKey(
+                            256,
+                            ECPrivateKey.getInstance(bare).getKey(),
+                            key.getPrivateKeyAlgorithm().getParameters());
+        }
+        try (PemWriter pem = new PemWriter(Files.newBufferedWriter(files.file("server.key")))) {
+            String type = kind == Kind.RSA ? "RSA PRIVATE KEY" : "EC PRIVATE KEY";
+            pem.writeObject(new PemObject(type, bare.toASN1Primitive().getEncoded()));
+        }
+        assertServed(connect(dialer(), port()), nativeTls);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, http/1.1", "false, h2"})
+    void eachPortPrefersItsOwnProtocol(boolean peerPort, String expected) throws Exception {
+        SslHandler curl = offering("h2", "http/1.1");
+        SslHandlerFactory port =
+                peerPort ? port() : SslHandlerFactory.forClientPort(files.tls("server"));
+        assertServed(connect(curl, port), nativeTls);
+        assertThat(curl.engine().getApplicationProtocol()).isEqualTo(expected);
+    }
+
+    @Test
+    void rejectsAnUnknownProvider() {
+        System.setProperty(PROVIDER_PROPERTY, "openssl");
+        assertThatThrownBy(this::port)
+                .hasMessage(
+                        "-Djangada.tlsProvider must be auto, jdk or boringssl, was \"openssl\"");
+    }
+
+    private static TlsPair assertServed(TlsPair pair, boolean natively) {
+        pair.assertServed();
+        assertThat(pair.server.isNative()).as("native").isEqualTo(natively);
+        return pair;
+    }
+
+    private void assertRefuses(TlsPair.End end, String reason) {
+        Throwable failure = end.tls().handshakeFuture().cause();
+        assertThat(failure)
+                .isInstanceOf(SSLHandshakeException.class)
+                .hasCauseInstanceOf(CertificateException.class);
+        assertThat(ExceptionMessages.describe(failure)).contains(reason).doesNotContain("OpenSsl");
+        assertThat(end.isNative()).as("native").isEqualTo(nativeTls);
+        assertThat(end.receivedBytes).isZero();
+    }
+
+    /** Each call has another port number, so that the JDK does not resume a session. */
+    private TlsPair connect(SslHandlerFactory dialer, SslHandlerFactory port) {
+        return connect(
+                dialer.newHandler(
+                        ByteBufAllocator.DEFAULT,
+                        files.host,
+                        pairs.size(),
+                        ImmediateExecutor.INSTANCE),
+                port);
+    }
+
+    private TlsPair connect(SslContext client, SslHandlerFactory port) {
+        return connect(handler(client), port);
+    }
+
+    private TlsPair connect(SslHandler caller, SslHandlerFactory port) {
+        pairs.add(new TlsPair(caller, port));
+        return pairs.getLast();
+    }
+
+    private SslHandler offering(String... applicationProtocols) throws IOException {
+        SslHandler client = handler(jdkClient());
+        SSLParameters parameters = client.engine().getSSLParameters();
+        parameters.setApplicationProtocols(applicationProtocols);
+        client.engine().setSSLParameters(parameters);
+        return client;
+    }
+
+    private SslHandler handler(SslContext client) {
+        return client.newHandler(ByteBufAllocator.DEFAULT, files.host, 1);
+    }
+
+    private static SslContextBuilder jdkBuilder() {
+        return SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .trustManager(Trust.insecureTrustAll());
+    }
+
+    private SslContext jdkClient() throws IOException {
+        return jdkBuilder().keyManager(files.tls("caller").identity()).build();
+    }
+
+    private SslHandlerFactory port() throws IOException {
+        return SslHandlerFactory.forPeerPort(files.peerTls("server"));
+    }
+
+    private SslHandlerFactory dialer() throws IOException {
+        return SslHandlerFactory.forPeerDialer(files.peerTls("caller"));
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * A member's memory budget, the account in which calls reserve memory, and the means to give its
- * JVM the heap that it needs.
- */
-@NullMarked
-package io.jangada.server.memory;
-
-import org.jspecify.annotations.NullMarked;

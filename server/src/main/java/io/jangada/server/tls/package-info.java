@@ -1,5 +1,0 @@
-/** TLS for the client ports, the peer port and the connections to peers. */
-@NullMarked
-package io.jangada.server.tls;
-
-import org.jspecify.annotations.NullMarked;

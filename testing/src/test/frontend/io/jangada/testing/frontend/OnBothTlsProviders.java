@@ -1,0 +1,26 @@
+package io.jangada.testing.frontend;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the tests of a subclass with BoringSSL, and again with the JDK's TLS. */
+@ParameterizedClass(name = "native: {0}")
+@ValueSource(booleans = {true, false})
+public abstract class OnBothTlsProviders {
+    protected static final String PROVIDER_PROPERTY = "jangada.tlsProvider";
+
+    @Parameter protected boolean nativeTls;
+
+    @BeforeEach
+    final void selectProvider() {
+        System.setProperty(PROVIDER_PROPERTY, nativeTls ? "boringssl" : "jdk");
+    }
+
+    @AfterEach
+    final void restoreProvider() {
+        System.clearProperty(PROVIDER_PROPERTY);
+    }
+}
