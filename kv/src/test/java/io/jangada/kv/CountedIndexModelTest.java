@@ -27,13 +27,13 @@ final class CountedIndexModelTest {
 
     @Test
     void matchesTheModel() {
-        run(0, 12);
+        run(0, CACHE_BYTES.length);
     }
 
     @Test
     @Tag("long")
     void matchesTheModelOnManySeeds() {
-        run(12, Integer.getInteger("jangada.indexSeeds", 100));
+        run(CACHE_BYTES.length, Integer.getInteger("jangada.indexSeeds", 100));
     }
 
     /** Each revision moves one key, so all have the same count. */

@@ -135,7 +135,7 @@ final class RepairTest {
         List<ModelEntry> whole = log(disk.copy());
         Map<String, Integer> counts = new TreeMap<>();
         for (String file : disk.list()) {
-            for (int at = 0; at < disk.bytes(file).length; at += STEP) {
+            for (int at : DamageOffsets.of(disk.bytes(file), STEP)) {
                 MemoryDisk damaged = disk.copy();
                 damaged.bytes(file)[at] ^= (byte) (1 << at % 8);
                 if (refusal(damaged.copy()).isEmpty()) {

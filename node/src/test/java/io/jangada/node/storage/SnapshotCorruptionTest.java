@@ -32,7 +32,7 @@ final class SnapshotCorruptionTest {
         disk.close();
         int found = 0;
         for (String file : files(disk)) {
-            for (int at = 0; at < disk.bytes(file).length; at++) {
+            for (int at : DamageOffsets.of(disk.bytes(file), 1)) {
                 MemoryDisk damaged = disk.copy();
                 damaged.bytes(file)[at] ^= (byte) (1 << at % 8);
                 WalHarness harness = restart(damaged);

@@ -17,11 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Flips bytes in every file and truncates every file, and checks that recovery never returns a
- * wrong entry and never stays silent. It samples every seventh byte for speed; row 14 of the
- * scoreboard in module simtools tries them all.
+ * wrong entry and never stays silent.
  */
 final class StorageCorruptionTest {
     private static final int STEP = 7;
@@ -96,7 +96,7 @@ final class StorageCorruptionTest {
         Map<String, Integer> counts = new TreeMap<>();
         MemoryDisk disk = small(alone, compacted);
         for (String file : disk.list()) {
-            for (int at = 0; at < disk.bytes(file).length; at += STEP) {
+            for (int at : DamageOffsets.of(disk.bytes(file), STEP)) {
                 MemoryDisk damaged = disk.copy();
                 damaged.bytes(file)[at] ^= (byte) (1 << at % 8);
                 counts.merge(kind(file) + " " + outcome(damaged, alone, file), 1, Integer::sum);
@@ -116,7 +116,7 @@ final class StorageCorruptionTest {
         Map<String, Integer> counts = new TreeMap<>();
         MemoryDisk disk = small(alone, compacted);
         for (String file : disk.list()) {
-            for (int length = 0; length < disk.bytes(file).length; length += STEP) {
+            for (int length : DamageOffsets.of(disk.bytes(file), STEP)) {
                 MemoryDisk damaged = disk.copy();
                 damaged.truncateOnDisk(file, length);
                 counts.merge(kind(file) + " " + outcome(damaged, alone, file), 1, Integer::sum);
@@ -139,9 +139,13 @@ final class StorageCorruptionTest {
                         "segment repaired",
                         "vote refused",
                         "vote repaired");
-        assertThat(counts)
-                .containsEntry("identity refused", 4096 / STEP + 1)
-                .containsEntry("vote refused", 4096 / STEP + 1);
+        for (String file : List.of("identity", "vote")) {
+            long insideFirstCopy =
+                    IntStream.of(DamageOffsets.of(disk.bytes(file), STEP))
+                            .filter(length -> length < 4096)
+                            .count();
+            assertThat(counts).containsEntry(file + " refused", (int) insideFirstCopy);
+        }
     }
 
     @ParameterizedTest
