@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -315,14 +316,26 @@ final class ArchitectureTest {
     void modulesDependOnlyOnLowerLayers() {
         Map<String, ProjectModule> modules = new TreeMap<>();
         for (ProjectModule module : ProjectModule.values()) {
-            for (JavaClass type : module.classes()) {
-                ProjectModule other = modules.put(type.getName(), module);
-                assertThat(other).as("%s is in two modules", type.getName()).isNull();
-            }
+            module.classes().forEach(type -> modules.put(type.getName(), module));
         }
         for (ProjectModule module : ProjectModule.values()) {
             ArchitectureRules.onlyDependOn(module.allowedModules(), modules)
                     .check(module.classes());
+        }
+    }
+
+    @Test
+    void noClassIsInTwoModules() throws IOException {
+        Map<Path, ProjectModule> modules = new TreeMap<>();
+        for (ProjectModule module : ProjectModule.values()) {
+            try (Stream<Path> files = Files.walk(module.classFolder().resolve("io"))) {
+                files.filter(file -> file.toString().endsWith(".class"))
+                        .map(module.classFolder()::relativize)
+                        .forEach(file ->
+                                assertThat(modules.put(file, module))
+                                        .as("%s is in two modules", file)
+                                        .isNull());
+            }
         }
     }
 

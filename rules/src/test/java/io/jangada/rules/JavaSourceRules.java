@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 import javax.tools.DiagnosticCollector;
@@ -45,27 +46,33 @@ final class JavaSourceRules {
 
     private JavaSourceRules() {}
 
-    static List<RuleViolation> violations(String path, String text) {
+    /**
+     * Checks source texts, given by their paths. One compiler parses all, since it is slow to
+     * start.
+     */
+    static List<RuleViolation> violations(Map<String, String> sources) {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
-        List<InMemorySourceFile> units = List.of(new InMemorySourceFile(text));
+        List<InMemorySourceFile> units =
+                sources.entrySet().stream()
+                        .map(source -> new InMemorySourceFile(source.getKey(), source.getValue()))
+                        .toList();
         JavacTask task =
                 (JavacTask) compiler.getTask(null, null, diagnostics, NO_PLUGINS, null, units);
         List<RuleViolation> found = new ArrayList<>();
         try {
             for (CompilationUnitTree unit : task.parse()) {
+                String path = unit.getSourceFile().getName();
                 new RuleScanner(path, unit, Trees.instance(task).getSourcePositions(), found)
                         .scan(unit, null);
             }
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }
-        diagnostics
-                .getDiagnostics()
-                .forEach(error ->
-                        found.add(
-                                new RuleViolation(
-                                        path, (int) error.getLineNumber(), "cannot be parsed")));
+        for (var error : diagnostics.getDiagnostics()) {
+            String path = error.getSource().getName();
+            found.add(new RuleViolation(path, (int) error.getLineNumber(), "cannot be parsed"));
+        }
         return found;
     }
 
@@ -146,11 +153,18 @@ final class JavaSourceRules {
     }
 
     private static final class InMemorySourceFile extends SimpleJavaFileObject {
+        private final String path;
         private final String text;
 
-        InMemorySourceFile(String text) {
+        InMemorySourceFile(String path, String text) {
             super(URI.create("string:///Source.java"), Kind.SOURCE);
+            this.path = path;
             this.text = text;
+        }
+
+        @Override
+        public String getName() {
+            return path;
         }
 
         @Override

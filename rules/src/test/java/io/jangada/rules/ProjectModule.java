@@ -1,16 +1,15 @@
 package io.jangada.rules;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * The Maven modules and their allowed dependencies. A module may also use its transitive
@@ -41,9 +40,6 @@ enum ProjectModule {
 
     /** The core modules, on which safety depends. They must not use third-party code. */
     static final Set<ProjectModule> WITHOUT_DEPENDENCIES = EnumSet.of(RAFT, KV, NODE, DATABASE);
-
-    /** An import takes seconds, and most rules need one. */
-    private static final Map<List<Path>, JavaClasses> IMPORTED = new ConcurrentHashMap<>();
 
     private Set<ProjectModule> directDependencies() {
         return switch (this) {
@@ -87,18 +83,28 @@ enum ProjectModule {
     }
 
     JavaClasses classes() {
-        return importOnce(List.of(classFolder()));
+        String prefix = classFolder() + "/";
+        return everything()
+                .that(
+                        DescribedPredicate.describe(
+                                "are in " + folder(),
+                                type ->
+                                        type.getSource()
+                                                .orElseThrow()
+                                                .getUri()
+                                                .getPath()
+                                                .startsWith(prefix)));
     }
 
     static JavaClasses everything() {
-        return importOnce(
-                EnumSet.allOf(ProjectModule.class).stream()
-                        .map(ProjectModule::classFolder)
-                        .toList());
+        return Imported.CLASSES;
     }
 
-    private static JavaClasses importOnce(List<Path> folders) {
-        return IMPORTED.computeIfAbsent(folders, new ClassFileImporter()::importPaths);
+    /** The import takes seconds, so it happens once, and only if a test needs it. */
+    private static final class Imported {
+        static final JavaClasses CLASSES =
+                new ClassFileImporter()
+                        .importPaths(Stream.of(values()).map(ProjectModule::classFolder).toList());
     }
 
     /** Returns the root of the repository, searching upwards from the working directory. */

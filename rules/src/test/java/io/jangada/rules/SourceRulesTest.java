@@ -2,6 +2,8 @@ package io.jangada.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.util.stream.Collectors.toMap;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -10,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -28,6 +31,15 @@ final class SourceRulesTest {
                 .isEmpty();
     }
 
+    @Test
+    void javaSourcesFollowTheirRules() {
+        Map<String, String> sources =
+                SourceTree.files(ROOT).stream()
+                        .filter(path -> path.endsWith(".java"))
+                        .collect(toMap(path -> path, path -> SourceTree.read(ROOT.resolve(path))));
+        assertThat(JavaSourceRules.violations(sources)).isEmpty();
+    }
+
     private static Stream<RuleViolation> violations(String path) {
         String text = SourceTree.read(ROOT.resolve(path));
         List<RuleViolation> found = new ArrayList<>(TextRules.citations(path, text, HEADINGS));
@@ -38,7 +50,6 @@ final class SourceRulesTest {
         }
         if (path.endsWith(".java")) {
             found.addAll(TextRules.codeInComments(path, text));
-            found.addAll(JavaSourceRules.violations(path, text));
         }
         return found.stream();
     }
@@ -211,7 +222,7 @@ final class SourceRulesTest {
     }
 
     private static List<String> java(String path, String source) {
-        return JavaSourceRules.violations(path, source).stream()
+        return JavaSourceRules.violations(Map.of(path, source)).stream()
                 .map(each -> each.line() + ": " + each.message())
                 .toList();
     }

@@ -44,7 +44,7 @@ final class TextRules {
         int number = 0;
         for (String line : text.lines().toList()) {
             number++;
-            if (CODE_IN_COMMENT.matcher(line).find()) {
+            if (line.contains("//") && CODE_IN_COMMENT.matcher(line).find()) {
                 found.add(new RuleViolation(path, number, "code in a comment: " + line.strip()));
             }
         }
@@ -62,6 +62,9 @@ final class TextRules {
     }
 
     static List<RuleViolation> citations(String path, String text, Set<String> headings) {
+        if (!text.contains("§")) {
+            return List.of();
+        }
         List<RuleViolation> found = new ArrayList<>();
         String flat = withoutCommentLeaders(text);
         Matcher citation = CITATION.matcher(flat);
