@@ -3,21 +3,28 @@ package io.jangada.simtools.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.simtools.Main;
+import io.jangada.testing.Tools;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.BufferedReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Checks that each mutant is killed by its known seed, or else by one of 200 others, and that the
- * unmutated code passes the same seeds.
+ * unmutated code passes the same seeds. With {@code -Dmutants.since=COMMIT} it takes only the
+ * mutants of source files that have changed since that commit.
  */
 @Tag("long")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
@@ -33,12 +40,21 @@ final class KnownMutantsTest {
         List<Mutant> all = MutantCatalogue.read(ROOT);
         assertThat(all).hasSizeGreaterThan(MUTANTS_MIN);
         String ids = System.getProperty("mutants.ids", ".*");
+        Predicate<SourceEdit> changed = changedSince(System.getProperty("mutants.since"));
+        // The first mutant always runs, so that the tools are tested too.
+        List<Mutant> selected =
+                all.stream()
+                        .filter(each -> each.id().matches(ids))
+                        .filter(each ->
+                                each.equals(all.getFirst())
+                                        || each.edits().stream().anyMatch(changed))
+                        .toList();
         List<MutantResult> results;
         try (var compiler = new MutantCompiler(ROOT, System.getProperty("java.class.path"))) {
             results =
                     new MutantRunner(compiler, LIMITS, System::nanoTime, System.out::println)
                             .run(
-                                    all.stream().filter(each -> each.id().matches(ids)).toList(),
+                                    selected,
                                     tasks -> tasks.stream().map(Supplier::get).toList(),
                                     new RedefiningSwapper(InstrumentationAgent.load(directory)));
         }
@@ -46,6 +62,22 @@ final class KnownMutantsTest {
                 .isNotEmpty()
                 .filteredOn(result -> !result.isSuccess() || result.hasUnexpectedKiller())
                 .isEmpty();
+    }
+
+    /** Where git cannot tell, as in a shallow clone, every file counts as changed. */
+    private static Predicate<SourceEdit> changedSince(@Nullable String commit) throws Exception {
+        if (commit == null || Tools.find("git").isEmpty()) {
+            return _ -> true;
+        }
+        Process git =
+                new ProcessBuilder("git", "diff", "--name-only", commit, "--")
+                        .directory(ROOT.toFile())
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .start();
+        try (BufferedReader output = git.inputReader()) {
+            Set<String> paths = output.lines().collect(Collectors.toSet());
+            return git.waitFor() == 0 ? edit -> paths.contains(edit.file()) : _ -> true;
+        }
     }
 
     @Test
