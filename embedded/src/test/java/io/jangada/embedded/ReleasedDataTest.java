@@ -23,7 +23,7 @@ import java.nio.file.Files;
 final class ReleasedDataTest extends ClusterTestBase {
     @BeforeEach
     void unpack() throws IOException {
-        Fixtures.unpack("embedded-0.5.0.zip", root);
+        Fixtures.unpack("embedded-0.5.0.tar.gz", root);
     }
 
     @ParameterizedTest

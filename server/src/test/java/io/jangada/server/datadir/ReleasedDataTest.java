@@ -36,7 +36,7 @@ final class ReleasedDataTest {
 
     @Test
     void opensADirectoryOfVersion1() throws Exception {
-        Fixtures.unpack("server-0.4.0.zip", folder);
+        Fixtures.unpack("server-0.4.0.tar.gz", folder);
         assertThat(folder.resolve("a/member")).isDirectoryContaining("glob:**/snapshot-*");
         assertComplete(folder.resolve("a"), 32, "--max-cluster-version=1");
         assertThat(folder.resolve("a/store")).doesNotExist();
@@ -44,7 +44,7 @@ final class ReleasedDataTest {
 
     @Test
     void movesTheDataDirectorysStoreToDisk() throws Exception {
-        Fixtures.unpack("server-0.4.0.zip", folder);
+        Fixtures.unpack("server-0.4.0.tar.gz", folder);
         assertComplete(folder.resolve("a"), 32);
         assertThat(folder.resolve("a/store")).isDirectoryContaining("glob:**/engine-*");
         assertComplete(folder.resolve("a"), 33);
@@ -53,8 +53,8 @@ final class ReleasedDataTest {
     /** The member of "a" was killed. "unstarted" was restored from a backup and has never run. */
     @ParameterizedTest
     @CsvSource({
-        "server-0.5.0.zip, a",
-        "server-0.5.0.zip, unstarted",
+        "server-0.5.0.tar.gz, a",
+        "server-0.5.0.tar.gz, unstarted",
         "server-0.6.0.tar.gz, a",
         "server-0.6.0.tar.gz, unstarted"
     })
@@ -69,9 +69,9 @@ final class ReleasedDataTest {
 
     @ParameterizedTest
     @CsvSource({
-        "server-0.4.0.zip, backup.db",
-        "server-0.5.0.zip, backup.db",
-        "server-0.5.0.zip, backup-etcd.db",
+        "server-0.4.0.tar.gz, backup.db",
+        "server-0.5.0.tar.gz, backup.db",
+        "server-0.5.0.tar.gz, backup-etcd.db",
         "server-0.6.0.tar.gz, backup.db",
         "server-0.6.0.tar.gz, backup-etcd.db"
     })

@@ -8,6 +8,7 @@ import io.jangada.client.Range;
 import io.jangada.client.Result;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Fixtures;
 import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -15,11 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 
 /**
  * Reads back the data directory {@code a} and the {@code backup.db} that version 0.3.0 (d609d8f)
@@ -31,13 +28,7 @@ final class OlderServerTest {
 
     @BeforeEach
     void unpack() throws IOException {
-        try (FileSystem zip =
-                        FileSystems.newFileSystem(Path.of("src/test/resources/server-0.3.0.zip"));
-                Stream<Path> all = Files.walk(zip.getPath(""))) {
-            for (Path each : all.skip(1).toList()) {
-                Files.copy(each, folder.resolve(each.toString()));
-            }
-        }
+        Fixtures.unpack("server-0.3.0.tar.gz", folder);
     }
 
     @Test
