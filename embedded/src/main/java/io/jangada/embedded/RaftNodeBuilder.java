@@ -23,6 +23,7 @@ import io.jangada.node.DurableStateMachine;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.StateMachine;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.storage.Limits;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
@@ -96,6 +97,7 @@ public final class RaftNodeBuilder<R> {
     private long snapshotAfterBytes = SnapshotPolicy.DEFAULT.bytes();
     private Duration snapshotInterval = Duration.ofNanos(SnapshotPolicy.DEFAULT.time());
     private long retainedEntries = SnapshotPolicy.DEFAULT.keepEntries();
+    private Limits logLimits = Limits.DEFAULT;
     private boolean started;
 
     /** Null unless the member is a replica of a {@link RaftHost}. */
@@ -431,6 +433,12 @@ public final class RaftNodeBuilder<R> {
                 HostEnvironment.system(() -> new ShadedPeerSockets(remote.newPeerPortServices())));
     }
 
+    /** Sets the sizes of the log of a member that is no replica of a {@link RaftHost}. */
+    RaftNodeBuilder<R> logLimits(Limits limits) {
+        this.logLimits = limits;
+        return this;
+    }
+
     RaftNode<R> start(HostEnvironment environment) throws IOException {
         return startAlone(remote -> environment);
     }
@@ -451,7 +459,7 @@ public final class RaftNodeBuilder<R> {
                     start(
                             settings,
                             environment.apply(remote),
-                            openMachine -> new LibraryBootstrap(settings, openMachine));
+                            openMachine -> new LibraryBootstrap(settings, logLimits, openMachine));
             node.member.setRemoteAccessCloser(remote::close);
             remote.serve(new GroupLookup.OfNode(node));
             return node;

@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.LoopbackNetwork;
 import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LogLimits;
 import io.jangada.node.StateMachine;
 
 import java.io.Closeable;
@@ -220,6 +221,7 @@ public final class RaftTestCluster<M extends StateMachine<R>, R> implements Auto
                             .cluster("test")
                             .self(id)
                             .directory(directoryOf(id))
+                            .logLimits(LogLimits.SMALL_SEGMENTS)
                             .electionTimeout(Duration.ofMillis(500))
                             .requestTimeout(Duration.ofSeconds(15));
             addresses.forEach(builder::member);

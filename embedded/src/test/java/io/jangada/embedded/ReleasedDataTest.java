@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.embedded.internal.host.LogLimits;
 import io.jangada.node.StateMachine;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
@@ -65,6 +66,7 @@ final class ReleasedDataTest extends ClusterTestBase {
                 .cluster("test")
                 .self(1)
                 .directory(root.resolve(directory))
+                .logLimits(LogLimits.SMALL_SEGMENTS)
                 .requestTimeout(TestCluster.PATIENCE);
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.host.LogLimits;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 
@@ -55,6 +56,7 @@ public final class TestCluster implements AutoCloseable {
         return RaftNode.builder(counter)
                 .cluster("test")
                 .directory(directory(id))
+                .logLimits(LogLimits.SMALL_SEGMENTS)
                 .self(id)
                 .electionTimeout(Duration.ofMillis(400))
                 .requestTimeout(Duration.ofSeconds(30));

@@ -14,6 +14,7 @@ import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
@@ -43,16 +44,19 @@ public final class LibraryBootstrap implements MemberBootstrap, HostApplication<
     private final MemberSettings settings;
     private final ServerId self;
     private final LibraryDirectory directory;
+    private final Limits logLimits;
     private final @Nullable Supplier<Position> openMachine;
     private @Nullable Address listen;
 
     /**
      * @param openMachine null unless the state machine is durable
      */
-    public LibraryBootstrap(MemberSettings settings, @Nullable Supplier<Position> openMachine) {
+    public LibraryBootstrap(
+            MemberSettings settings, Limits logLimits, @Nullable Supplier<Position> openMachine) {
         this.settings = settings;
         this.self = settings.config().self();
         this.directory = new LibraryDirectory(settings.directory());
+        this.logLimits = logLimits;
         this.openMachine = openMachine;
     }
 
@@ -96,7 +100,7 @@ public final class LibraryBootstrap implements MemberBootstrap, HostApplication<
 
     @Override
     public RecoveryPlan planRecovery(ClusterRecord record) throws IOException {
-        return new RecoveryPlan(directory.openMemberDisk(), directory.limits(), openMachine, null);
+        return new RecoveryPlan(directory.openMemberDisk(), logLimits, openMachine, null);
     }
 
     @Override
