@@ -8,11 +8,13 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.jangada.client.Client;
+import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.LogLimits;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Node;
-import io.jangada.node.storage.Limits;
+import io.jangada.node.Stop;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
@@ -41,6 +43,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -49,24 +52,15 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class TestMember implements AutoCloseable {
 
-    /** The smallest that hold the largest entry of a shipped member, in whole MiB. */
-    private static final Limits SMALL_SEGMENTS =
-            new Limits(
-                    9 << 20,
-                    512 << 10,
-                    Limits.DEFAULT.payloadBytesMax(),
-                    Limits.DEFAULT.queueBytesMax(),
-                    Limits.DEFAULT.batchBytesMax(),
-                    Limits.DEFAULT.recentBytesMax(),
-                    Limits.DEFAULT.fetchesMax());
-
     private final ServerConfig config;
     private final MemberServer member;
+    private final AtomicLong skippedNanos;
     private final InetSocketAddress address;
     private final ManagedChannel channel;
     private @Nullable HttpClient http;
 
-    private TestMember(ServerConfig config, MemberServer member) {
+    private TestMember(ServerConfig config, MemberServer member, AtomicLong skippedNanos) {
+        this.skippedNanos = skippedNanos;
         this.config = config;
         this.member = member;
         this.address = member.addresses().getFirst();
@@ -186,20 +180,36 @@ public final class TestMember implements AutoCloseable {
     private static TestMember begin(MemoryBudget budget, List<String> arguments)
             throws StartupException {
         ServerConfig config = ConfigLoader.load(Flags.read(arguments, Map.of()));
-        return new TestMember(
-                config,
-                MemberServer.start(
-                        config,
-                        budget,
-                        environment(),
-                        (reason, cause) -> {
-                            throw new IllegalStateException(reason, cause);
-                        }));
+        AtomicLong skippedNanos = new AtomicLong();
+        Stop stop =
+                (reason, cause) -> {
+                    throw new IllegalStateException(reason, cause);
+                };
+        MemberServer member = MemberServer.start(config, budget, environment(skippedNanos), stop);
+        return new TestMember(config, member, skippedNanos);
     }
 
     /** The system's environment, with log segments that are quick to create and to recover. */
     public static ServerEnvironment environment() {
-        return new ServerEnvironment(ServerEnvironment.system().host(), SMALL_SEGMENTS);
+        return environment(new AtomicLong());
+    }
+
+    private static ServerEnvironment environment(AtomicLong skippedNanos) {
+        HostEnvironment system = ServerEnvironment.system().host();
+        HostEnvironment host =
+                new HostEnvironment(
+                        () -> System.nanoTime() + skippedNanos.get(),
+                        system.timer(),
+                        system.sockets());
+        return new ServerEnvironment(host, LogLimits.SMALL_SEGMENTS);
+    }
+
+    /**
+     * Moves the member's clock forward. A timer that is asleep notices that when it next wakes. Use
+     * it on a cluster of one, and while no request is in flight, which would time out.
+     */
+    public void skip(Duration time) {
+        skippedNanos.addAndGet(time.toNanos());
     }
 
     /** Returns the flags of a cluster of one with quick elections and cheap password hashes. */

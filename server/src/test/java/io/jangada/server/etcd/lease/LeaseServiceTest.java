@@ -20,6 +20,7 @@ import io.jangada.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,9 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** The Lease service as a gRPC client sees it. */
 final class LeaseServiceTest {
@@ -190,15 +191,23 @@ final class LeaseServiceTest {
 
     @Test
     void leaseExpiresWithoutRenewal() throws InterruptedException {
-        long startNanos = System.nanoTime();
-        long ttl = grant(7, 3).getTTL();
+        grant(7, 6000);
         put("a", 7);
-        while (count("a") > 0) {
-            assertThat(System.nanoTime() - startNanos).isLessThan(TimeUnit.SECONDS.toNanos(120));
-            LockSupport.parkNanos(50_000_000);
-        }
-        assertThat(System.nanoTime() - startNanos)
-                .isGreaterThan(TimeUnit.SECONDS.toNanos(ttl) - TimeUnit.MILLISECONDS.toNanos(500));
+        grant(8, 3000);
+        put("b", 8);
+        // The leader counts a lease's time from when it first looks at the lease.
+        Await.until(() -> {
+            member.skip(Duration.ofMillis(100));
+            return timeToLive(7).getTTL() < 5999 && timeToLive(8).getTTL() < 2999;
+        });
+
+        member.skip(Duration.ofSeconds(timeToLive(7).getTTL() - 100));
+        Await.until("the shorter lease expires", () -> count("b") == 0);
+        assertThat(count("a")).isOne();
+        assertThat(timeToLive(7).getTTL()).isBetween(1L, 101L);
+
+        member.skip(Duration.ofSeconds(101));
+        Await.until("the longer lease expires", () -> count("a") == 0);
         assertThat(next(renew(7))).isZero();
     }
 }
