@@ -30,6 +30,10 @@ public final class EtcdProcess implements AutoCloseable {
                                 "etcd",
                                 "--name=one",
                                 "--bcrypt-cost=4",
+                                // Even a sole member waits for an election timeout before it
+                                // serves.
+                                "--heartbeat-interval=20",
+                                "--election-timeout=100",
                                 "--data-dir=" + directory.resolve("data"),
                                 "--listen-client-urls=" + client,
                                 "--advertise-client-urls=" + client,
