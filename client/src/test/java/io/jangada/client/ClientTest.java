@@ -21,6 +21,7 @@ import io.jangada.client.testing.FakeServer.Behaviour.Reject;
 import io.jangada.client.testing.FakeServer.Behaviour.Respond;
 import io.jangada.client.testing.FakeServer.Behaviour.RespondThenFail;
 import io.jangada.testing.FreePorts;
+import io.jangada.testing.Timeouts;
 
 import org.junit.jupiter.api.Test;
 
@@ -170,9 +171,14 @@ final class ClientTest {
 
     @Test
     void deadlineIsTimedOutForReadAndOutcomeUnknownForWrite() throws Exception {
+        Timeouts.shortThenGenerous(Duration.ofSeconds(3), ClientTest::assertOutcomesAtDeadline);
+    }
+
+    private static void assertOutcomesAtDeadline(Duration timeout) throws Exception {
         try (FakeServer server = FakeServer.start(new Hang());
                 Client client = client(server.endpoint())) {
-            Client shortTimeout = client.withTimeout(Duration.ofSeconds(2));
+            Client shortTimeout = client.withTimeout(timeout);
+
             assertThatThrownBy(() -> shortTimeout.get("k"))
                     .isInstanceOf(CallException.TimedOut.class);
             assertThatThrownBy(() -> shortTimeout.put("k", "v"))

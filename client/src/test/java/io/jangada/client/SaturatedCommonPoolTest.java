@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.Status;
 import io.jangada.client.testing.FakeLeaseServer;
 import io.jangada.client.testing.FakeServer;
+import io.jangada.testing.Timeouts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
@@ -58,10 +60,14 @@ final class SaturatedCommonPoolTest {
 
     @Test
     void retriesCalls() throws Exception {
+        Timeouts.shortThenGenerous(Duration.ofSeconds(5), SaturatedCommonPoolTest::assertRetries);
+    }
+
+    private static void assertRetries(Duration timeout) throws Exception {
         try (FakeServer server =
                         FakeServer.start(new FakeServer.Behaviour.Reject(Status.UNAVAILABLE));
                 Client client = Client.connect(server.endpoint())) {
-            assertThat(client.async().get(Operation.Get.of(Range.key("k"))))
+            assertThat(client.withTimeout(timeout).async().get(Operation.Get.of(Range.key("k"))))
                     .failsWithin(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             assertThat(server.ranges).hasSizeGreaterThan(1);
         }

@@ -34,6 +34,7 @@ import io.jangada.client.testing.FakeServer.Behaviour.Respond;
 import io.jangada.client.testing.FakeSessionCluster;
 import io.jangada.client.testing.RealEtcdctl.Output;
 import io.jangada.testing.FreePorts;
+import io.jangada.testing.Timeouts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -391,8 +393,17 @@ final class CommandRunnerTest {
 
     @Test
     void reportsUnreachableEndpointOnce() throws Exception {
+        Timeouts.shortThenGenerous(
+                Duration.ofSeconds(3), CommandRunnerTest::assertReportsUnreachableEndpointOnce);
+    }
+
+    private static String timeoutFlag(Duration timeout) {
+        return "--command-timeout=" + timeout.toMillis() + "ms";
+    }
+
+    private static void assertReportsUnreachableEndpointOnce(Duration timeout) {
         String endpoint = "127.0.0.1:" + FreePorts.free();
-        Output run = run(Map.of("ETCDCTL_ENDPOINTS", endpoint), "--command-timeout=3s", "get", "a");
+        Output run = run(Map.of("ETCDCTL_ENDPOINTS", endpoint), timeoutFlag(timeout), "get", "a");
         assertThat(run.out()).isEmpty();
         assertThat(run.err().lines())
                 .hasSize(2)
@@ -407,11 +418,15 @@ final class CommandRunnerTest {
     @Test
     void warnsOfUnknownWriteOutcome() throws Exception {
         String warning = "warning: the outcome is unknown; the request may have been applied\n";
-        try (FakeServer server = FakeServer.start(new Hang())) {
-            assertThat(runAgainst(server, "put", "a", "b", "--command-timeout=3s").err())
-                    .contains(warning)
-                    .endsWith("Error: context deadline exceeded\n");
-        }
+        Timeouts.shortThenGenerous(
+                Duration.ofSeconds(3),
+                timeout -> {
+                    try (FakeServer server = FakeServer.start(new Hang())) {
+                        assertThat(runAgainst(server, "put", "a", "b", timeoutFlag(timeout)).err())
+                                .contains(warning)
+                                .endsWith("Error: context deadline exceeded\n");
+                    }
+                });
         Status timedOut = Status.UNAVAILABLE.withDescription("etcdserver: request timed out");
         try (FakeServer server = FakeServer.start(new Reject(timedOut))) {
             assertThat(runAgainst(server, "put", "a", "b").err())

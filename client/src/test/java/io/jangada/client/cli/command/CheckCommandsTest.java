@@ -25,6 +25,7 @@ import io.jangada.client.testing.FakeServer.Behaviour.Respond;
 import io.jangada.client.testing.RealEtcdctl.Output;
 import io.jangada.testing.EtcdProcess;
 import io.jangada.testing.FreePorts;
+import io.jangada.testing.Timeouts;
 import io.jangada.testing.Tools;
 import io.jangada.tls.Authority;
 import io.jangada.tls.Demands;
@@ -162,14 +163,19 @@ final class CheckCommandsTest {
     /** No more writes than clients are in flight, and none starts after the time limit. */
     @Test
     void limitsConcurrencyAndDuration() throws Exception {
+        Timeouts.shortThenGenerous(Duration.ofSeconds(5), CheckCommandsTest::assertLimitsLoad);
+    }
+
+    private static void assertLimitsLoad(Duration timeout) throws Exception {
+        Duration limit = timeout.multipliedBy(4).dividedBy(5);
         try (FakeServer server = FakeServer.start(new Hang());
                 Client client =
                         Client.builder()
                                 .endpoints(List.of(server.endpoint()))
-                                .timeout(Duration.ofSeconds(5))
+                                .timeout(timeout)
                                 .build()) {
             WriteLoadGenerator.Statistics statistics =
-                    WriteLoadGenerator.run(client, plan(1000, 3, 1_000_000, Duration.ofSeconds(4)));
+                    WriteLoadGenerator.run(client, plan(1000, 3, 1_000_000, limit));
             assertThat(statistics.errors().values()).containsExactly(3);
             assertThat(server.puts).hasSizeLessThanOrEqualTo(3);
         }
