@@ -1,10 +1,11 @@
 package io.jangada.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.server.Main;
+import io.jangada.server.peer.PeerPortTest;
 import io.jangada.server.support.TestMember;
 
 import org.junit.jupiter.api.Test;
@@ -16,8 +17,6 @@ import java.util.List;
 
 /** {@code certificates} creates everything that a TLS member and its clients need. */
 final class CertificatesCommandTest {
-    /** A rejected client retries until its timeout. */
-    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
 
     @TempDir private Path folder;
     @TempDir private Path data;
@@ -34,22 +33,26 @@ final class CertificatesCommandTest {
         return folder.resolve(name).toString();
     }
 
-    private boolean admits(TestMember member, String name) {
-        return admits(member, name, Duration.ofSeconds(30));
-    }
-
-    private boolean admits(TestMember member, String name, Duration timeout) {
+    private void assertAdmits(TestMember member, String name) throws Exception {
+        assertThat(getVersion(member, name)).contains("etcdserver");
         try (Client client =
                 Client.builder()
                         .endpoints(List.of("https://127.0.0.1:" + member.address().getPort()))
                         .caCertificates(Path.of(file("ca.crt")))
                         .certificate(Path.of(file(name + ".crt")), Path.of(file(name + ".key")))
-                        .timeout(timeout)
+                        .timeout(Duration.ofSeconds(30))
                         .build()) {
-            return client.put("k", "v").header().revision() > 0;
-        } catch (CallException refused) {
-            return false;
+            assertThat(client.put("k", "v").header().revision()).isPositive();
         }
+    }
+
+    /** Uses no {@link Client}, which would retry until its timeout. */
+    private void assertRejects(TestMember member, String name) {
+        assertThatIOException().as(name).isThrownBy(() -> getVersion(member, name));
+    }
+
+    private String getVersion(TestMember member, String name) throws Exception {
+        return PeerPortTest.getVersion(folder, name, member.address().getPort());
     }
 
     @Test
@@ -68,13 +71,13 @@ final class CertificatesCommandTest {
                         "--key-file=" + file("127.0.0.1.key"),
                         "--trusted-ca-file=" + file("ca.crt"),
                         "--client-crl-file=" + file("revoked.crl"))) {
-            assertThat(admits(member, "root")).isTrue();
-            assertThat(admits(member, "later")).isTrue();
-            assertThat(admits(member, "app", SHORT_TIMEOUT)).as("revoked").isFalse();
+            assertAdmits(member, "root");
+            assertAdmits(member, "later");
+            assertRejects(member, "app");
             assertThat(run("--revoke=" + file("later.crt"))).isZero();
-            assertThat(admits(member, "later", SHORT_TIMEOUT)).as("revoked meanwhile").isFalse();
-            assertThat(admits(member, "app", SHORT_TIMEOUT)).as("still revoked").isFalse();
-            assertThat(admits(member, "root")).isTrue();
+            assertRejects(member, "later");
+            assertRejects(member, "app");
+            assertAdmits(member, "root");
         }
     }
 }

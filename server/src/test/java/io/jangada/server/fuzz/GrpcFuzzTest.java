@@ -164,13 +164,12 @@ final class GrpcFuzzTest {
     @Test
     void rejectsDecompressionBombWithoutExpandingIt() {
         // The count includes the member's background work, but an expansion would show every time.
-        long least =
-                LongStream.generate(GrpcFuzzTest::bytesAllocatedForBomb)
-                        .limit(3)
-                        .min()
-                        .orElseThrow();
-
-        assertThat(least).isLessThan((64 + 16) << 20);
+        assertThat(
+                        LongStream.generate(GrpcFuzzTest::bytesAllocatedForBomb)
+                                .limit(3)
+                                .anyMatch(bytes -> bytes < (64 + 16) << 20))
+                .as("one of three attempts allocates little more than the request")
+                .isTrue();
     }
 
     private static long bytesAllocatedForBomb() {

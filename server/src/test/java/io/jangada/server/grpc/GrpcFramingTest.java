@@ -27,7 +27,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 
 /** Sends a unary call in each way that HTTP/2 allows, and in ways that gRPC does not. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -38,8 +40,8 @@ final class GrpcFramingTest {
     private static final byte[] GET = message(RangeRequest.newBuilder().setKey(KEY));
     private static final byte[] NOTHING = {};
 
-    /** So many requests exceed the connection's flow-control window. */
-    private static final int REPETITIONS = 150;
+    /** So many requests of each shape together exceed the connection's window of 4 MiB. */
+    private static final int ROUNDS = 15;
 
     private TestMember member;
 
@@ -150,13 +152,26 @@ final class GrpcFramingTest {
 
     @ParameterizedTest
     @EnumSource
-    void respondsWithTheStatusAndReturnsTheFlowControlWindow(Shape shape) {
+    void respondsWithTheStatus(Shape shape) {
         try (RawHttp2Client connection = new RawHttp2Client(member.address())) {
             RawHttp2Client.Response first = connection.call(frames(shape));
             Http2Headers headers = first.headers();
             assertThat(headers.get("grpc-status", headers.status())).hasToString(shape.code);
-            for (int i = 0; i < REPETITIONS; i++) {
-                assertThat(outcome(connection.call(frames(shape)))).isEqualTo(outcome(first));
+            assertThat(outcome(connection.call(frames(shape)))).isEqualTo(outcome(first));
+        }
+    }
+
+    @Test
+    void returnsTheFlowControlWindow() {
+        Map<Shape, List<String>> first = new EnumMap<>(Shape.class);
+        try (RawHttp2Client connection = new RawHttp2Client(member.address())) {
+            for (int round = 0; round < ROUNDS; round++) {
+                for (Shape shape : Shape.values()) {
+                    List<String> outcome = outcome(connection.call(frames(shape)));
+                    assertThat(outcome)
+                            .as("%s", shape)
+                            .isEqualTo(first.computeIfAbsent(shape, _ -> outcome));
+                }
             }
         }
     }

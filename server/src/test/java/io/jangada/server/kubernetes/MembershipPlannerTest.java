@@ -1,6 +1,5 @@
 package io.jangada.server.kubernetes;
 
-import static io.jangada.server.kubernetes.FakeStatefulSet.addresses;
 import static io.jangada.server.kubernetes.FakeStatefulSet.id;
 import static io.jangada.server.kubernetes.FakeStatefulSet.pod;
 import static io.jangada.server.kubernetes.FakeStatefulSet.voters;
@@ -15,6 +14,7 @@ import io.jangada.server.kubernetes.MembershipPlanner.Change;
 import io.jangada.server.kubernetes.MembershipPlanner.Idle;
 import io.jangada.server.kubernetes.MembershipPlanner.Step;
 import io.jangada.server.kubernetes.MembershipPlanner.TransferLeadership;
+import io.jangada.transport.Addresses;
 
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +32,13 @@ final class MembershipPlannerTest {
     private final Set<ServerId> lagging = new HashSet<>();
     private final Map<String, ServerId> requests = new HashMap<>();
 
+    /** The exhaustive test meets the same few configurations very often. */
+    private final Map<Members, Addresses> decoded = new HashMap<>();
+
+    private Addresses addressesOf(Members configuration) {
+        return decoded.computeIfAbsent(configuration, FakeStatefulSet::addresses);
+    }
+
     private Step next(int replicas) {
         Set<ServerId> responsive = new HashSet<>(members.all());
         responsive.removeAll(down);
@@ -42,7 +49,7 @@ final class MembershipPlannerTest {
                         replicas,
                         requests,
                         members,
-                        addresses(members),
+                        addressesOf(members),
                         leader,
                         responsive,
                         healthy)
@@ -51,7 +58,7 @@ final class MembershipPlannerTest {
 
     private void apply(Step step) {
         if (step instanceof Change change) {
-            members = change.change().applyTo(members, FakeStatefulSet::addresses);
+            members = change.change().applyTo(members, this::addressesOf);
         } else {
             leader = ((TransferLeadership) step).to();
         }
@@ -74,19 +81,21 @@ final class MembershipPlannerTest {
     @Test
     void everyResizeKeepsTheQuorumAndEndsWithOneMemberForEachPod() {
         for (int size = 1; size <= 7; size++) {
+            Members initial = voters(IntStream.range(0, size).toArray());
             for (int replicas = 1; replicas <= 7; replicas++) {
                 for (int downBits = 0; downBits < 1 << size; downBits++) {
                     for (int first = 0; first < size; first++) {
-                        resize(size, replicas, downBits, first, false);
-                        resize(size, replicas, downBits, first, true);
+                        resize(initial, replicas, downBits, first, false);
+                        resize(initial, replicas, downBits, first, true);
                     }
                 }
             }
         }
     }
 
-    private void resize(int size, int replicas, int downBits, int first, boolean lost) {
-        members = voters(IntStream.range(0, size).toArray());
+    private void resize(Members initial, int replicas, int downBits, int first, boolean lost) {
+        int size = initial.voters().size();
+        members = initial;
         leader = id(first);
         down.clear();
         requests.clear();
@@ -194,7 +203,7 @@ final class MembershipPlannerTest {
     @Test
     void leavesMembersOutsideTheStatefulSetAlone() {
         var add = new MembershipChange.Add(id(50), List.of("https://elsewhere:2380"), false);
-        members = add.applyTo(members, FakeStatefulSet::addresses);
+        members = add.applyTo(members, this::addressesOf);
         assertThat(next(3)).isEqualTo(new Idle());
     }
 }

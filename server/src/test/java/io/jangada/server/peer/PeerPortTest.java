@@ -47,16 +47,20 @@ public final class PeerPortTest {
     /** Offers both HTTP/2 and HTTP/1.1, as curl does, and presents the certificate {@code name}. */
     public static String getVersion(TestCertificates certificates, @Nullable String name, int port)
             throws Exception {
+        return getVersion(certificates.file(""), name, port);
+    }
+
+    /** The same for a folder with {@code ca.crt}, {@code NAME.crt} and {@code NAME.key}. */
+    public static String getVersion(Path folder, @Nullable String name, int port) throws Exception {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(
                 name == null
                         ? null
                         : new KeyManager[] {
                             Identity.of(
-                                    certificates.file(name + ".crt"),
-                                    certificates.file(name + ".key"))
+                                    folder.resolve(name + ".crt"), folder.resolve(name + ".key"))
                         },
-                new TrustManager[] {Trust.of(certificates.file("ca.crt"), null, Demands.NONE)},
+                new TrustManager[] {Trust.of(folder.resolve("ca.crt"), null, Demands.NONE)},
                 null);
         try (HttpClient http = HttpClient.newBuilder().sslContext(tls).build()) {
             return http.send(

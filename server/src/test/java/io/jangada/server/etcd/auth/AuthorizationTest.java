@@ -36,8 +36,10 @@ import io.jangada.server.support.TestMember;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -177,32 +179,38 @@ final class AuthorizationTest {
                                 .toList());
     }
 
-    /** Hashing takes seconds, for which it must not hold the apply thread or an event loop. */
+    /** Hashing is slow, and it must not hold the apply thread or an event loop. */
     @Test
     void hashesPasswordsOnlyOnLoginThreads() throws Exception {
-        try (TestMember member = TestMember.start(directory, "--bcrypt-cost=14")) {
+        try (TestMember member = TestMember.start(directory, "--bcrypt-cost=9")) {
             Set<String> hashingThreads = new TreeSet<>();
-            var added =
-                    AuthGrpc.newFutureStub(member.channel())
-                            .userAdd(
-                                    AuthUserAddRequest.newBuilder()
-                                            .setName("ann")
-                                            .setPassword("ann")
-                                            .build());
-            while (!added.isDone()) {
-                Thread.getAllStackTraces()
-                        .forEach((thread, stack) -> {
-                            if (Arrays.toString(stack).contains("BCrypt.")) {
-                                hashingThreads.add(thread.getName());
-                            }
-                        });
-                LockSupport.parkNanos(10_000_000);
+            for (int user = 0; user < 100 && hashingThreads.isEmpty(); user++) {
+                var added =
+                        AuthGrpc.newFutureStub(member.channel())
+                                .userAdd(
+                                        AuthUserAddRequest.newBuilder()
+                                                .setName("user" + user)
+                                                .setPassword("secret")
+                                                .build());
+                while (!added.isDone()) {
+                    hashingThreads.addAll(hashingThreads());
+                    LockSupport.parkNanos(10_000_000);
+                }
+                assertThat(added.get().hasHeader()).isTrue();
             }
-            assertThat(added.get().hasHeader()).isTrue();
             assertThat(hashingThreads)
                     .isNotEmpty()
                     .allMatch(name -> name.startsWith("jangada-login-"));
         }
+    }
+
+    private static List<String> hashingThreads() {
+        return Thread.getAllStackTraces().entrySet().stream()
+                .filter(thread ->
+                        Arrays.stream(thread.getValue())
+                                .anyMatch(frame -> frame.getClassName().endsWith(".BCrypt")))
+                .map(thread -> thread.getKey().getName())
+                .toList();
     }
 
     @Test
@@ -292,10 +300,25 @@ final class AuthorizationTest {
     /** The check takes half a second, and the password is changed meanwhile. */
     @Test
     void loginFailsIfThePasswordChangesDuringTheCheck() throws Exception {
-        try (TestMember member = TestMember.start(directory, "--bcrypt-cost=13");
-                Client root = member.client().user("root", "secret").build()) {
+        try (TestMember member = TestMember.start(directory)) {
+            byte[] oldAtCost13 =
+                    "$2a$13$abcdefghijklmnopqrstuuUQFI2xkTiLnawRs5Ux8BwujBoTa.NRC"
+                            .getBytes(StandardCharsets.US_ASCII);
+            var auth = AuthGrpc.newBlockingStub(member.channel());
+            var _ =
+                    auth.userAdd(
+                            AuthUserAddRequest.newBuilder()
+                                    .setName("ann")
+                                    .setPassword("first")
+                                    .build());
+            var _ =
+                    auth.userChangePassword(
+                            AuthUserChangePasswordRequest.newBuilder()
+                                    .setName("ann")
+                                    .setHashedPassword(
+                                            Base64.getEncoder().encodeToString(oldAtCost13))
+                                    .build());
             member.enableAuth();
-            root.users().add("ann", "old");
             AuthUserChangePasswordRequest change =
                     AuthUserChangePasswordRequest.newBuilder()
                             .setName("ann")

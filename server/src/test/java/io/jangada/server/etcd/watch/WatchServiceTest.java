@@ -205,7 +205,11 @@ final class WatchServiceTest {
 
     private void cancelWhileEventsAreSent(Stream stream, int watchers) throws Exception {
         for (long id = 1; id <= watchers; id++) {
-            stream.create(key("a").setWatchId(id));
+            stream.out.onNext(
+                    WatchRequest.newBuilder().setCreateRequest(key("a").setWatchId(id)).build());
+        }
+        for (int created = 0; created < watchers; created++) {
+            assertThat(stream.next().getCreated()).isTrue();
         }
         AtomicBoolean over = new AtomicBoolean();
         Thread changes =
