@@ -59,17 +59,16 @@ final class ExploreCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description =
                     "What to explore: replication, membership, snapshot, read, failover,"
-                            + " readmission, repair, founding or quiescence"
-                            + " (default: replication if a bound"
-                            + " is given, otherwise all).")
+                            + " readmission, repair, founding, quiescence, transfer, promotion or"
+                            + " suspect (default: replication if a bound is given, otherwise all).")
     private @Nullable String feature;
 
     @Option(
             names = "--requests",
             paramLabel = "N",
             description =
-                    "Maximum number of the feature's membership changes, snapshots, reads or"
-                            + " requests for a copy (default: 1).")
+                    "Maximum number of the feature's requests, such as membership changes,"
+                            + " snapshots, reads or transfers (default: 1).")
     private @Nullable Integer requests;
 
     @Option(

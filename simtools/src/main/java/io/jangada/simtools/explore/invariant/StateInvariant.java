@@ -2,12 +2,16 @@ package io.jangada.simtools.explore.invariant;
 
 import io.jangada.simtools.explore.model.ClusterModelState;
 import io.jangada.simtools.explore.model.HistoryVariables;
+import io.jangada.simtools.explore.model.InitialState;
 import io.jangada.simtools.explore.model.ModelFeature;
 import io.jangada.simtools.explore.model.ModelMembers;
 import io.jangada.simtools.explore.model.PackedEntry;
 import io.jangada.simtools.explore.model.ServerState;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.function.Predicate;
 
 /** The safety invariants of docs/rules.md over a whole cluster state, however that was reached. */
 public enum StateInvariant {
@@ -16,7 +20,9 @@ public enum StateInvariant {
     I3,
     I4,
     I5,
-    I11;
+    I11,
+    Q1,
+    Q2;
 
     /** Returns the first violation, or null. */
     public static @Nullable ModelViolation checkAll(ClusterModelState world) {
@@ -38,6 +44,8 @@ public enum StateInvariant {
             case I4 -> leaderCompleteness(world);
             case I5 -> stateMachineSafety(world);
             case I11 -> commitDurability(world);
+            case Q1 -> promotion(world);
+            case Q2 -> transfer(world);
         };
     }
 
@@ -152,10 +160,38 @@ public enum StateInvariant {
         long[] committed = world.history().committed();
         int disks = world.disksWith(committed, committed.length);
         ModelMembers members = world.bounds().membersAt(committed, committed.length);
-        boolean changes = world.bounds().feature() == ModelFeature.MEMBERSHIP;
+        boolean changes = world.bounds().feature().changesMembers();
         return members.isQuorum(disks) || (changes && !members.isQuorum(~disks))
                 ? null
                 : "only %d disks have the whole committed log %s"
                         .formatted(Integer.bitCount(disks), PackedEntry.format(committed));
+    }
+
+    /** Checks Q1: no leader promotes a learner that is behind in applying. */
+    private static @Nullable String promotion(ClusterModelState world) {
+        int bit = 1 << InitialState.LAGGING;
+        return world.bounds().feature() == ModelFeature.PROMOTION
+                        && isChosenTooEarly(world, each -> (each.members().voters() & bit) != 0)
+                ? "server 3 is promoted although it has applied nothing"
+                : null;
+    }
+
+    /** Checks Q2: no leader begins a transfer to a server that is behind in applying. */
+    private static @Nullable String transfer(ClusterModelState world) {
+        return world.bounds().feature() == ModelFeature.TRANSFER
+                        && isChosenTooEarly(
+                                world, each -> each.transferTarget() == InitialState.LAGGING)
+                ? "a transfer to server 3 begins although it has applied nothing"
+                : null;
+    }
+
+    /**
+     * Whether any server has chosen the slow one before that has applied the first entry, which was
+     * committed before every request.
+     */
+    private static boolean isChosenTooEarly(
+            ClusterModelState world, Predicate<ServerState> hasChosen) {
+        return world.servers()[InitialState.LAGGING].applied == 0
+                && Arrays.stream(world.servers()).skip(1).anyMatch(hasChosen);
     }
 }

@@ -1,9 +1,11 @@
 package io.jangada.simtools.explore.invariant;
 
+import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
 import io.jangada.simtools.explore.model.ClusterModelState;
 import io.jangada.simtools.explore.model.InitialState;
+import io.jangada.simtools.explore.model.ModelFeature;
 import io.jangada.simtools.explore.model.ModelMembers;
 import io.jangada.simtools.explore.model.ModelMessage;
 import io.jangada.simtools.explore.model.PackedEntry;
@@ -23,7 +25,8 @@ public enum TransitionInvariant {
     I13,
     I14,
     I18,
-    B1;
+    B1,
+    Q3;
 
     /** Returns the first violation, or null. */
     public static @Nullable ModelViolation checkAll(ServerTransition turn) {
@@ -48,6 +51,7 @@ public enum TransitionInvariant {
             case I14 -> membership(turn);
             case I18 -> freshRead(turn);
             case B1 -> readmission(turn);
+            case Q3 -> campaign(turn);
         };
     }
 
@@ -122,7 +126,9 @@ public enum TransitionInvariant {
      */
     private static @Nullable String durableBeforeSend(ServerTransition turn) {
         for (ModelMessage envelope : turn.sent()) {
-            if (!isBackedByDisk(envelope.message(), envelope.to(), turn.after())) {
+            // A report of progress only repeats the term of its request.
+            if (!(envelope.body() instanceof PeerMessage.Progress)
+                    && !isBackedByDisk(envelope.message(), envelope.to(), turn.after())) {
                 return "%s was sent while the disk has only %s"
                         .formatted(envelope, turn.after().disk);
             }
@@ -160,6 +166,7 @@ public enum TransitionInvariant {
 
     private static boolean hasEntries(ServerState sender, long term, long match) {
         return hasTerm(sender, term)
+                && match < sender.firstSuspectIndex()
                 && ClusterModelState.isPrefix(sender.log, (int) match, sender.disk.log());
     }
 
@@ -221,6 +228,18 @@ public enum TransitionInvariant {
             }
         }
         return null;
+    }
+
+    /** Checks Q3: a server obeys a TimeoutNow only when it has applied what is committed. */
+    private static @Nullable String campaign(ServerTransition turn) {
+        ServerState after = turn.after();
+        boolean campaigns = after.term > turn.before().term && after.vote == after.self;
+        return after.bounds.feature() == ModelFeature.TRANSFER
+                        && campaigns
+                        && after.applied < after.commit
+                ? "a server campaigns with only %d entries applied: %s"
+                        .formatted(after.applied, after)
+                : null;
     }
 
     /** Checks B1: a re-admitted server does not vote until it has caught up. */

@@ -49,6 +49,9 @@ final class CanonicalCoreState {
     boolean leaderHeard;
     boolean[] granted = {};
 
+    /** The target of the transfer in progress, or 0. */
+    int transferTarget;
+
     /** The canonical encoding. */
     final byte[] bytes;
 
@@ -71,7 +74,7 @@ final class CanonicalCoreState {
         commit = copyVarint();
         applied = copyVarint();
         leaderHeard = (copyByte() & HEARD_FROM_LEADER) != 0;
-        copyServerId();
+        transferTarget = copyServerId();
         copyVarint();
         copyWithheldMessages();
         output.writeBytes(Arrays.copyOfRange(input, position, input.length));
@@ -115,9 +118,10 @@ final class CanonicalCoreState {
 
     private ModelMembers copyMembers() {
         ModelMembers copied = new ModelMembers(copyServerSet(), copyServerSet(), copyServerSet());
-        if (copyServerSet() + copyVarint() > 0) {
+        copyServerSet(); // The learners that are joining.
+        if (copyVarint() > 0) {
             throw new IllegalStateException(
-                    "the model has no joining learners or addresses, but the encoding has some");
+                    "the model has no addresses, but the encoding has some");
         }
         return copied;
     }

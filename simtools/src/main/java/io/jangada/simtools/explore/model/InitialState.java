@@ -40,12 +40,12 @@ public final class InitialState {
         ServerState empty = servers[bounds.servers()];
         switch (bounds.feature()) {
             case REPLICATION, FOUNDING -> {}
-            case MEMBERSHIP, READ, FAILOVER, REPAIR -> elect();
-            case QUIESCENCE -> {
+            case MEMBERSHIP, READ, FAILOVER, REPAIR, PROMOTION -> elect();
+            case QUIESCENCE, TRANSFER -> {
                 elect();
                 run(LEADER, MoveKind.LEASE_READ.event(ReadTicket.of(0, 1)), null);
             }
-            case SNAPSHOT -> electAndLag();
+            case SNAPSHOT, SUSPECT -> electAndLag();
             case READMISSION -> {
                 electAndLag();
                 servers[LAGGING] = empty;

@@ -17,8 +17,9 @@ import java.util.List;
  *     delayed forever anyway
  * @param heartbeats number of heartbeats and empty AppendEntries that are delivered; with 0 the
  *     heartbeat timer never fires either
- * @param requests number of membership changes, snapshots, reads, wipes, requests for a copy, or
- *     requests to go quiet and to wake, whichever the feature has
+ * @param requests number of membership changes, snapshots, reads, wipes, transfers, promotions,
+ *     polls, damaged entries, requests for a copy, or requests to go quiet and to wake, whichever
+ *     the feature has
  */
 public record ModelBounds(
         int servers,
@@ -48,10 +49,11 @@ public record ModelBounds(
             throw new IllegalArgumentException(
                     "the feature " + feature + " needs 3 servers, not " + servers);
         }
-        if (feature == ModelFeature.REPAIR && crashes > 0) {
+        if ((feature == ModelFeature.REPAIR || feature == ModelFeature.SUSPECT) && crashes > 0) {
             throw new IllegalArgumentException(
-                    "the feature repair does not model a restart with a damaged log; crashes must"
-                            + " be 0");
+                    "the feature "
+                            + feature
+                            + " does not model a power cut after the damage; crashes must be 0");
         }
     }
 
@@ -107,7 +109,7 @@ public record ModelBounds(
             }
         }
         int all = (2 << servers) - 2;
-        int learners = feature == ModelFeature.MEMBERSHIP ? 1 << servers : 0;
+        int learners = feature.changesMembers() ? 1 << servers : 0;
         return new ModelMembers(all & ~learners, 0, learners);
     }
 
@@ -115,10 +117,20 @@ public record ModelBounds(
         return feature == ModelFeature.READMISSION && server == InitialState.LAGGING;
     }
 
+    /** Whether {@code server} applies entries only by a move. It never loses power. */
+    public boolean isSlow(int server) {
+        return feature.hasSlowServer() && server == InitialState.LAGGING;
+    }
+
     /** Returns the label of a snapshot of the first {@code count} entries. */
     public Snapshot snapshotAt(long[] log, long count) {
+        ModelMembers members = membersAt(log, count);
         return new Snapshot(
-                count, PackedEntry.termAt(log, count), membersAt(log, count).toMembers());
+                count,
+                PackedEntry.termAt(log, count),
+                feature == ModelFeature.PROMOTION
+                        ? members.toJoiningMembers()
+                        : members.toMembers());
     }
 
     /** Returns all bounds in the form that {@link #parse} reads. */

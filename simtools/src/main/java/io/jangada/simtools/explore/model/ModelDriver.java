@@ -13,6 +13,7 @@ import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.ProgressMessage;
 import io.jangada.node.internal.wire.RepairMessage;
+import io.jangada.node.storage.DamagedEntry;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
 import io.jangada.raft.HardState;
@@ -27,7 +28,6 @@ import io.jangada.raft.Sizes;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Start;
-import io.jangada.raft.Status;
 import io.jangada.raft.Timeouts;
 
 import org.jspecify.annotations.Nullable;
@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /**
  * Stands in for a member's driver: turns one event into inputs of the shipped {@link Protocol}, and
@@ -53,6 +54,8 @@ public final class ModelDriver {
     private static final Settings SETTINGS = Settings.of(100, 1000);
     private static final Timeouts SHORTEST = (min, max) -> min;
     private static final ProtocolInput IDLE = new ProtocolInput.IdlenessReviewed(false, List.of());
+    private static final ProtocolInput FIT =
+            new ProtocolInput.FitnessReviewed(ExportStatus.IDLE, false, false);
 
     /** In the order in which they expire. */
     private static final List<RuleTimer> FAILOVER_TIMERS =
@@ -75,7 +78,7 @@ public final class ModelDriver {
     private final ArrayDeque<ProtocolInput> followUps = new ArrayDeque<>();
 
     private ModelDisk disk;
-    private long appliedIndex;
+    private long firstSuspectIndex = Long.MAX_VALUE;
     private @Nullable ModelMessage received;
     private @Nullable ModelMessage download;
     private @Nullable ModelHandshake handshake;
@@ -83,13 +86,19 @@ public final class ModelDriver {
     /** A canonical state numbers its pending writes from 1. */
     private long durableWrites;
 
-    /** Starts a server from its disk. */
+    /** Starts a server from its disk. Recovery has found {@code damaged}, which is suspect. */
     private ModelDriver(
-            ModelBounds bounds, Reductions reductions, int self, ModelDisk disk, long readToken) {
+            ModelBounds bounds,
+            Reductions reductions,
+            int self,
+            ModelDisk disk,
+            long readToken,
+            List<DamagedEntry> damaged) {
         this.bounds = bounds;
         this.reductions = reductions;
         this.self = self;
         this.disk = disk;
+        this.firstSuspectIndex = damaged.isEmpty() ? Long.MAX_VALUE : damaged.getFirst().index();
         int base = disk.snapshot().length;
         Snapshot snapshot = bounds.snapshotAt(disk.log(), base);
         Start start =
@@ -99,9 +108,10 @@ public final class ModelDriver {
                         durableHardState(),
                         snapshot.lastIncludedTerm(),
                         PackedEntry.entriesAfter(disk.log(), base),
-                        disk.log().length + 1,
+                        Math.min(firstSuspectIndex, disk.log().length + 1),
                         readToken);
         protocol = Protocol.start(start, settings());
+        step(new ProtocolInput.Started(damaged));
     }
 
     /** Resumes a running server. */
@@ -110,7 +120,7 @@ public final class ModelDriver {
         bounds = before.bounds;
         self = before.self;
         disk = before.disk;
-        appliedIndex = before.applied;
+        firstSuspectIndex = before.firstSuspectIndex();
         download = before.memory().download();
         handshake = before.memory().handshake();
         Raft core =
@@ -125,7 +135,8 @@ public final class ModelDriver {
 
     private static ModelDriver onEmptyDisk(
             ModelBounds bounds, Reductions reductions, int self, int incarnation) {
-        ModelDriver driver = new ModelDriver(bounds, reductions, self, ModelDisk.EMPTY, 0);
+        ModelDriver driver =
+                new ModelDriver(bounds, reductions, self, ModelDisk.EMPTY, 0, List.of());
         if (bounds.feature() == ModelFeature.FOUNDING) {
             driver.handshake = ModelHandshake.boot(self, incarnation, null, true);
         }
@@ -138,12 +149,18 @@ public final class ModelDriver {
         MoveKind kind = MoveKind.of(event);
         int argument = MoveKind.argument(event);
         try {
-            if (kind == MoveKind.CRASH) {
-                ModelDisk left = before.disk.crashOutcomes().get(argument).disk();
+            if (kind.restarts()) {
+                boolean intact = kind == MoveKind.CRASH;
+                ModelDisk left = before.disk.crashOutcomes().get(intact ? argument : 0).disk();
+                List<DamagedEntry> damaged =
+                        intact
+                                ? List.of()
+                                : List.of(ModelDamage.ALL.get(argument).lastEntryOf(left.log()));
                 // A real member draws its first token at random, so that it reuses none.
                 long readToken = before.memory().core().nextReadToken;
                 ModelDriver driver =
-                        new ModelDriver(before.bounds, reductions, before.self, left, readToken);
+                        new ModelDriver(
+                                before.bounds, reductions, before.self, left, readToken, damaged);
                 ModelHandshake old = before.memory().handshake();
                 driver.handshake = old == null ? null : old.restart();
                 return driver.transitionFrom(before, true);
@@ -220,18 +237,26 @@ public final class ModelDriver {
             case DAMAGE ->
                     step(
                             new ProtocolInput.DamageFound(
-                                    appliedIndex + 1, appliedIndex + 1, "in the model"));
+                                    before.applied + 1, before.applied + 1, "in the model"));
             case RETRY -> expire(RuleTimer.REPAIR_RETRY);
             case QUIESCE -> quiesce(argument == 0 ? List.of() : List.of(new ServerId(argument)));
             case WAKE_CALL -> step(IDLE);
             case CONNECT -> step(new ProtocolInput.ConnectionAccepted(new ServerId(argument)));
-            case CRASH, WIPE, DROP, DUPLICATE ->
+            case TRANSFER ->
+                    step(
+                            new ProtocolInput.Transfer(
+                                    1, argument == 0 ? null : new ServerId(argument)));
+            case ABANDON -> step(new Input.ElectionElapsed());
+            case PROMOTE -> step(new ProtocolInput.LearnersReviewed());
+            case POLL -> step(FIT);
+            case APPLY -> applyCommitted();
+            case CRASH, CORRUPT, WIPE, DROP, DUPLICATE ->
                     throw new IllegalArgumentException("a running server has no event " + kind);
         }
     }
 
     private void quiesce(List<ServerId> unreachable) {
-        step(new ProtocolInput.FitnessReviewed(ExportStatus.IDLE, false, false));
+        step(FIT);
         ProtocolInput review = new ProtocolInput.IdlenessReviewed(false, unreachable);
         step(review);
         expire(RuleTimer.IDLE);
@@ -290,7 +315,9 @@ public final class ModelDriver {
     }
 
     private void receive(ModelMessage envelope) {
-        step(new ProtocolInput.Received(new ServerId(envelope.from()), envelope.body()));
+        PeerMessage body =
+                isDamaged() ? ModelCopies.withPayloads(envelope.body()) : envelope.body();
+        step(new ProtocolInput.Received(new ServerId(envelope.from()), body));
     }
 
     private void step(Input input) {
@@ -307,22 +334,38 @@ public final class ModelDriver {
     }
 
     private Facts facts() {
-
         Admission admission =
                 new Admission(
                         false,
                         bounds.isReadmitted(self) ? InitialState.MISSED : LogPosition.START,
                         handshake == null ? Admission.Founding.OPEN : handshake.rules().verdict());
-        return Facts.healthy(0, admission, isDamaged() ? appliedIndex : Long.MAX_VALUE);
+        long applied =
+                isDamaged() || bounds.isSlow(self) ? core().status().lastApplied() : Long.MAX_VALUE;
+        return new Facts(
+                0, admission, false, false, firstSuspectIndex, false, false, applied, applied);
     }
 
     private boolean isConnected(long peer) {
         return handshake == null || handshake.isAcceptedBy(peer);
     }
 
-    /** The damaged entry is the next one to apply. */
     private boolean isDamaged() {
         return protocol.damaged().count() > 0;
+    }
+
+    /** At most one entry is damaged. Returns {@link Long#MAX_VALUE} if none is. */
+    private long damagedIndex() {
+        return LongStream.rangeClosed(1, core().status().lastLogIndex())
+                .filter(index -> protocol.damaged().get(index) != null)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private void applyCommitted() {
+        long index = Math.min(core().status().commitIndex(), damagedIndex() - 1);
+        if (core().status().lastApplied() < index) {
+            step(new Input.Applied(index));
+        }
     }
 
     private List<ServerId> peers() {
@@ -344,6 +387,27 @@ public final class ModelDriver {
                 probes.add("entry-repaired");
                 followUps.add(ModelCopies.store(disk, copies));
             }
+            case ProtocolOutput.Trust(long upTo) -> {
+                if (upTo >= firstSuspectIndex) { // Only the last entry is ever suspect.
+                    probes.add("suspect-trusted");
+                    followUps.add(new ProtocolInput.SuspectsTrusted(firstSuspectIndex));
+                    firstSuspectIndex = Long.MAX_VALUE;
+                }
+            }
+            case ProtocolOutput.Redeliver(ServerId from, Message message) ->
+                    followUps.add(
+                            new ProtocolInput.Received(
+                                    from, new PeerMessage.Core(message, List.of())));
+            case ProtocolOutput.Promote(var next) ->
+                    followUps.add(
+                            new ProtocolInput.ChangeSubmitted(
+                                    new Input.ChangeMembers(1, core().members(), next)));
+            case ProtocolOutput.ChangeReviewed(var change, boolean admitted) -> {
+                if (admitted) {
+                    followUps.add(new ProtocolInput.Core(change));
+                }
+            }
+            case ProtocolOutput.TransferAnswered ignored -> {}
             case ProtocolOutput.Notice ignored -> {}
             default -> throw new IllegalStateException("the model cannot execute " + output);
         }
@@ -353,13 +417,16 @@ public final class ModelDriver {
         switch (output) {
             case Output.SaveHardState(HardState(long term, ServerId vote)) ->
                     write(new ModelDisk.Write.Vote(term, vote == null ? 0 : (int) vote.value()));
-            case Output.Append append ->
-                    write(
-                            new ModelDisk.Write.Append(
-                                    append.entries().first(), PackedEntry.all(append.entries())));
+            case Output.Append append -> {
+                long first = append.entries().first();
+                if (firstSuspectIndex != Long.MAX_VALUE && first <= firstSuspectIndex) {
+                    probes.add("suspect-resent");
+                    firstSuspectIndex = Long.MAX_VALUE;
+                }
+                write(new ModelDisk.Write.Append(first, PackedEntry.all(append.entries())));
+            }
             case Output.Restore restore ->
                     write(new ModelDisk.Write.Append(1, contentOf(restore.snapshot())));
-
             case Output.FetchSnapshot ignored -> download = received;
             case Output.ReadReady read -> {
                 probes.add("read-served");
@@ -384,7 +451,8 @@ public final class ModelDriver {
 
     private void send(ServerId to, PeerMessage body) {
         Message message = body instanceof PeerMessage.Core core ? core.message() : null;
-        if (body instanceof PeerMessage.Progress(var request)) {
+        if (body instanceof PeerMessage.Progress(var request)
+                && !bounds.feature().hasSlowServer()) {
             // The most permissive response, so that the model needs no progress messages.
             var report =
                     new ProgressMessage.Report(
@@ -404,7 +472,7 @@ public final class ModelDriver {
     }
 
     private boolean isUnreadable(Entries entries) {
-        return isDamaged() && entries.first() <= appliedIndex + 1 && appliedIndex < entries.last();
+        return entries.first() <= damagedIndex() && damagedIndex() <= entries.last();
     }
 
     private ServerTransition transitionFrom(ServerState before, boolean restarted) {
@@ -416,6 +484,9 @@ public final class ModelDriver {
                 && before.term == after.term
                 && after.log.length < before.log.length) {
             probes.add("entry-discarded");
+        }
+        if (bounds.isSlow(after.transferTarget())) {
+            probes.add("transfer-to-slow-server");
         }
         if (after.isReadmitted() && after.vote != 0) {
             probes.add("readmitted-server-votes");
@@ -430,7 +501,13 @@ public final class ModelDriver {
 
     /** Steps whatever takes no time in this model, and returns the resulting state. */
     private ServerState finish() {
+        if (protocol.awaitsApplier()) {
+            step(new ProtocolInput.ApplierPolled());
+        }
         step(new ProtocolInput.TimersPolled());
+        if (firstSuspectIndex != Long.MAX_VALUE) {
+            step(new ProtocolInput.SuspectsReviewed(true));
+        }
         pollRepair();
         expire(RuleTimer.REPAIR_OVERDUE); // Doing without a copy has to be safe at any time.
         pollRepair();
@@ -444,9 +521,8 @@ public final class ModelDriver {
                 force();
             }
         }
-        Status status = core().status();
-        if (!isDamaged() && status.lastApplied() < status.commitIndex()) {
-            step(new Input.Applied(status.commitIndex()));
+        if (!bounds.isSlow(self)) {
+            applyCommitted();
         }
         if (reductions.silence()) {
             endStickiness();
@@ -464,6 +540,7 @@ public final class ModelDriver {
                         protocol.encodeRules(),
                         download,
                         isDamaged(),
+                        firstSuspectIndex,
                         protocol.isQuiet(),
                         handshake),
                 disk);

@@ -35,7 +35,19 @@ public enum ModelFeature {
     /** Empty founders exchange hellos and elect a leader, and one of them loses its disk. */
     FOUNDING("leader-elected", "wiped-founder-refused"),
     /** The leader, which holds a lease, goes quiet with or without server 3, and is woken. */
-    QUIESCENCE("follower-goes-quiet", "leader-goes-quiet-without-follower", "quiet-member-wakes");
+    QUIESCENCE("follower-goes-quiet", "leader-goes-quiet-without-follower", "quiet-member-wakes"),
+
+    /**
+     * The leader, which holds a lease, hands over while server 3 is slow to apply. No lease ends,
+     * so only a transfer can elect a leader.
+     */
+    TRANSFER("read-by-lease", "transfer-done", "transfer-aborted", "transfer-to-slow-server"),
+
+    /** A leader promotes server 3, a joining learner that is slow to apply. */
+    PROMOTION("learner-promoted", "change-committed"),
+
+    /** A server restarts with its last entry damaged, while server 3 lags. */
+    SUSPECT("suspect-trusted", "suspect-resent", "entry-repaired");
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
     private final List<String> goals;
@@ -71,7 +83,20 @@ public enum ModelFeature {
 
     /** Whether enough time passes for an election timeout to expire. */
     public boolean hasElectionTimeouts() {
-        return this != FAILOVER;
+        return this != FAILOVER && this != TRANSFER;
+    }
+
+    /**
+     * Whether server 3 applies entries only by a move, and reports of progress are messages.
+     * Otherwise every report shows at once that its server has caught up.
+     */
+    public boolean hasSlowServer() {
+        return this == TRANSFER || this == PROMOTION;
+    }
+
+    /** Whether server 3 begins as a learner. */
+    public boolean changesMembers() {
+        return this == MEMBERSHIP || this == PROMOTION;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.jangada.simtools.explore.model;
 
+import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
@@ -28,6 +29,11 @@ public record ModelMembers(int voters, int outgoing, int learners) {
 
     Members toMembers() {
         return new Members(ids(voters), ids(outgoing), ids(learners));
+    }
+
+    /** Like {@link #toMembers}, with learners that a leader promotes unasked. */
+    Members toJoiningMembers() {
+        return new Members(ids(voters), ids(outgoing), ids(learners), ids(learners), Bytes.EMPTY);
     }
 
     private static SortedSet<ServerId> ids(int set) {

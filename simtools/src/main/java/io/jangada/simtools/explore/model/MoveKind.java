@@ -64,7 +64,21 @@ public enum MoveKind {
     /** A server that is awake and gets no heartbeats wakes its leader, or else all its peers. */
     WAKE_CALL,
     /** A server accepts a new connection from a peer. */
-    CONNECT;
+    CONNECT,
+    /** A client asks a leader to hand over. The argument is the target, or 0 for the best one. */
+    TRANSFER,
+    /** A leader abandons its transfer after an election timeout. */
+    ABANDON,
+    /** A leader reviews its learners, and asks for the promotion of one. */
+    PROMOTE,
+    /** A leader asks its followers again what they have applied. */
+    POLL,
+    /** The slow server applies what it knows to be committed. */
+    APPLY,
+    /**
+     * A server restarts with its last entry damaged. The argument selects a {@link ModelDamage}.
+     */
+    CORRUPT;
 
     private static final MoveKind[] KINDS = values();
 
@@ -84,6 +98,11 @@ public enum MoveKind {
 
     public static int argument(int event) {
         return event / KINDS.length;
+    }
+
+    /** Whether the server stops and starts again, which breaks its connections. */
+    public boolean restarts() {
+        return this == CRASH || this == CORRUPT;
     }
 
     /** Whether this is the end of one of the core's timers, which stand still on a quiet server. */
@@ -117,10 +136,18 @@ public enum MoveKind {
             case READ -> feature.hasReads();
             case HELLO, ACCEPTED, REFUSED, GIVE_UP, WIPE -> feature == ModelFeature.FOUNDING;
             case DAMAGE -> feature == ModelFeature.REPAIR;
-            case RETRY -> feature == ModelFeature.REPAIR && bounds.requests() > 1;
+            case RETRY ->
+                    (feature == ModelFeature.REPAIR || feature == ModelFeature.SUSPECT)
+                            && bounds.requests() > 1;
             case QUIESCE, CONNECT -> feature == ModelFeature.QUIESCENCE;
             case WAKE_CALL -> feature == ModelFeature.QUIESCENCE && bounds.requests() > 1;
-            case LEASE_READ, CLOSE, FAILOVER -> feature == ModelFeature.FAILOVER;
+            case CLOSE, FAILOVER -> feature == ModelFeature.FAILOVER;
+            case LEASE_READ -> !feature.hasElectionTimeouts();
+            case TRANSFER, ABANDON -> feature == ModelFeature.TRANSFER;
+            case PROMOTE -> feature == ModelFeature.PROMOTION;
+            case POLL -> feature.hasSlowServer() && bounds.requests() > 1;
+            case APPLY -> feature.hasSlowServer();
+            case CORRUPT -> feature == ModelFeature.SUSPECT;
         };
     }
 }

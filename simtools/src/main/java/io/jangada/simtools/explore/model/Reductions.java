@@ -48,7 +48,7 @@ public record Reductions(
         return switch (feature) {
             case REPLICATION -> this;
             // A lease relies on leader stickiness.
-            case FAILOVER -> without("symmetry").without("silence");
+            case FAILOVER, TRANSFER -> without("symmetry").without("silence");
             // The servers begin with different parts, and some rules break ties by id.
             default -> without("symmetry");
         };

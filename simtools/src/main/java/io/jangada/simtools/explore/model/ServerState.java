@@ -39,6 +39,7 @@ public final class ServerState {
      * @param rules the encoded state of the protocol's rules around the core
      * @param download the offer of the snapshot that is being downloaded
      * @param damaged whether {@code rules} knows of a damaged entry
+     * @param firstSuspectIndex {@link Long#MAX_VALUE} if the log has no suspect entry
      * @param quiet whether {@code rules} has gone quiet
      * @param handshake null except in a model of founding; a power cut keeps what it has stored
      */
@@ -47,6 +48,7 @@ public final class ServerState {
             Bytes rules,
             @Nullable ModelMessage download,
             boolean damaged,
+            long firstSuspectIndex,
             boolean quiet,
             @Nullable ModelHandshake handshake) {}
 
@@ -120,6 +122,16 @@ public final class ServerState {
         return memory().damaged();
     }
 
+    /** {@link Long#MAX_VALUE} if the log has no suspect entry. */
+    public long firstSuspectIndex() {
+        return memory == null ? Long.MAX_VALUE : memory.firstSuspectIndex();
+    }
+
+    /** The target of the transfer that the core carries out, or 0. */
+    public int transferTarget() {
+        return memory().core().transferTarget;
+    }
+
     public boolean isQuiet() {
         return memory().quiet();
     }
@@ -149,7 +161,7 @@ public final class ServerState {
         CanonicalCoreState core = new CanonicalCoreState(memory().core().bytes, names);
         return new ServerState(
                 bounds,
-                new Memory(core, memory().rules(), null, false, false, null),
+                new Memory(core, memory().rules(), null, false, Long.MAX_VALUE, false, null),
                 disk.renamed(names));
     }
 
@@ -161,6 +173,7 @@ public final class ServerState {
         key.writeSized(download == null ? new byte[0] : download.key());
         key.writeSized(
                 memory().handshake() == null ? new byte[0] : handshake().key().getBytes(UTF_8));
+        key.writeVarint(Math.min(firstSuspectIndex(), log.length + 1));
         disk.encodeTo(key);
         return key.drain();
     }

@@ -1,6 +1,7 @@
 package io.jangada.simtools.explore.search;
 
 import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.internal.wire.ProgressMessage;
 import io.jangada.raft.Message;
 import io.jangada.raft.Standing;
 import io.jangada.simtools.explore.model.ModelMessage;
@@ -19,6 +20,10 @@ record DeadMessageFilter(int terms, boolean hearsay) {
     boolean isDead(ModelMessage envelope, ServerState from, ServerState to) {
         if (envelope.body() instanceof PeerMessage.Repair) {
             return !from.isDamaged() && !to.isDamaged(); // Only one entry is ever damaged.
+        }
+        if (envelope.body() instanceof PeerMessage.Progress(var progress)) {
+            ServerState leader = progress instanceof ProgressMessage.Request ? from : to;
+            return isObsoleteReply(progress.term(), leader);
         }
         if (envelope.body() instanceof PeerMessage.Quiesce request) {
             return request.term() < to.disk.term();

@@ -46,13 +46,13 @@ final class Move {
     }
 
     /**
-     * A hello, a power cut, a lost connection and a learned term involve other servers too, and a
-     * read depends on what they have committed.
+     * A hello, a power cut, a lost connection and a learned term involve other servers too, a read
+     * depends on what they have committed, and a poll on the requests that they have made.
      */
     private static boolean isLocal(MoveKind kind) {
         return switch (kind) {
             case HELLO, ACCEPTED, REFUSED, WIPE, QUIESCE, WAKE_CALL, CONNECT -> false;
-            case CRASH, DROP, HEARSAY, READ, LEASE_READ -> false;
+            case CRASH, CORRUPT, POLL, DROP, HEARSAY, READ, LEASE_READ -> false;
             default -> true;
         };
     }

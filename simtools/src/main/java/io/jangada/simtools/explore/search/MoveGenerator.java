@@ -5,6 +5,7 @@ import io.jangada.raft.Standing;
 import io.jangada.simtools.explore.model.HistoryVariables;
 import io.jangada.simtools.explore.model.InitialState;
 import io.jangada.simtools.explore.model.ModelBounds;
+import io.jangada.simtools.explore.model.ModelDamage;
 import io.jangada.simtools.explore.model.ModelFeature;
 import io.jangada.simtools.explore.model.ModelHandshake;
 import io.jangada.simtools.explore.model.ModelMessage;
@@ -105,7 +106,11 @@ final class MoveGenerator {
                 && state.used(PackedState.HEARTBEATS) < bounds.heartbeats()) {
             localMove(MoveKind.HEARTBEAT, server, 0);
         }
-        if (state.used(PackedState.CRASHES) < bounds.crashes()) {
+        if (bounds.isSlow(server)) {
+            if (serverState.applied < serverState.commit) {
+                localMove(MoveKind.APPLY, server, 0);
+            }
+        } else if (state.used(PackedState.CRASHES) < bounds.crashes()) {
             for (int way = 0; way < serverState.crashOutcomeCount; way++) {
                 localMove(MoveKind.CRASH, server, way);
             }
@@ -174,6 +179,12 @@ final class MoveGenerator {
                     localMove(MoveKind.DAMAGE, server, 0);
                 }
             }
+            case SUSPECT -> suspectMoves(server, serverState);
+            case TRANSFER, PROMOTION -> {
+                if (serverState.isLeader()) {
+                    successorMoves(server, serverState, ticket);
+                }
+            }
             case QUIESCENCE -> quiescenceMoves(server, serverState, ticket);
             case READ -> localMove(MoveKind.READ, server, ticket);
             case FAILOVER -> {
@@ -181,6 +192,33 @@ final class MoveGenerator {
                     localMove(MoveKind.READ, server, ticket);
                     localMove(MoveKind.LEASE_READ, server, ticket);
                 }
+            }
+        }
+    }
+
+    private void suspectMoves(int server, ServerState serverState) {
+        if (serverState.isDamaged()) {
+            localMove(MoveKind.RETRY, server, 0);
+        } else if (state.used(PackedState.REQUESTS) == 0) {
+            for (int damage = 0; damage < ModelDamage.ALL.size(); damage++) {
+                localMove(MoveKind.CORRUPT, server, damage);
+            }
+        }
+    }
+
+    private void successorMoves(int leader, ServerState leaderState, int ticket) {
+        if (state.used(PackedState.REQUESTS) > 0) {
+            localMove(MoveKind.POLL, leader, 0);
+        }
+        if (bounds.feature() == ModelFeature.PROMOTION) {
+            localMove(MoveKind.PROMOTE, leader, 0);
+            return;
+        }
+        localMove(MoveKind.LEASE_READ, leader, ticket);
+        // In the last term, the target could not campaign.
+        for (int to = 0; to <= bounds.servers() && leaderState.term < bounds.terms(); to++) {
+            if (to != leader && leaderState.commit > 0) {
+                localMove(MoveKind.TRANSFER, leader, to);
             }
         }
     }
@@ -226,6 +264,9 @@ final class MoveGenerator {
                 && bounds.feature().hasElectionTimeouts()
                 && servers.in(state, server).term < bounds.terms()) {
             localMove(MoveKind.STEP_DOWN, server, 0);
+        }
+        if (servers.in(state, server).transferTarget() != 0) {
+            localMove(MoveKind.ABANDON, server, 0);
         }
         int proposed = state.used(PackedState.ENTRIES);
         if (proposed < bounds.entries()) {
@@ -348,6 +389,7 @@ final class MoveGenerator {
             case PROPOSE -> next.use(PackedState.ENTRIES);
             case CHANGE, COMPACT, READ, LEASE_READ, DAMAGE, RETRY, WIPE, QUIESCE, WAKE_CALL ->
                     next.use(PackedState.REQUESTS);
+            case TRANSFER, PROMOTE, POLL, CORRUPT -> next.use(PackedState.REQUESTS);
             case CRASH -> next.use(PackedState.CRASHES);
             case DUPLICATE -> next.use(PackedState.DUPLICATES);
             default -> {}
@@ -378,7 +420,7 @@ final class MoveGenerator {
         if (kind == MoveKind.LOST) {
             next.clearBroken(server, MoveKind.argument(event));
         }
-        if (kind == MoveKind.CRASH) {
+        if (kind.restarts()) {
             for (int other = 1; other <= bounds.servers(); other++) {
                 if (other != server && servers.in(next, other).isLeader()) {
                     next.markBroken(other, server);

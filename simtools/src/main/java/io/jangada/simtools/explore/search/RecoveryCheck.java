@@ -166,6 +166,11 @@ final class RecoveryCheck {
         while (failure == null && !server(server).disk.pending().isEmpty()) {
             step(server, (server(server).canSave ? MoveKind.SAVE : MoveKind.FORCE).event());
         }
+        if (failure == null
+                && servers.bounds.isSlow(server)
+                && server(server).applied < server(server).commit) {
+            applyEvent(server, MoveKind.APPLY.event());
+        }
         if (failure == null && server(server).isDownloading()) {
             applyEvent(server, MoveKind.INSTALL.event());
         }

@@ -51,6 +51,10 @@ final class ModelCheckerTest {
                 "feature=quiescence entries=1 crashes=1 requests=1",
                 "feature=quiescence duplicates=1 heartbeats=2 requests=2",
                 "feature=quiescence terms=2 requests=2",
+                "feature=transfer terms=2 requests=2",
+                "feature=promotion requests=2",
+                "feature=promotion terms=2 requests=1",
+                "feature=suspect requests=1",
             })
     void stateCountMatchesRecordedOne(String text) {
         ModelBounds bounds = ModelBounds.parse(text);
@@ -91,6 +95,9 @@ final class ModelCheckerTest {
                     "feature=quiescence entries=1 crashes=1 requests=1",
                     "feature=failover terms=2 heartbeats=1 requests=1",
                     "feature=repair entries=1 requests=2",
+                    "feature=transfer terms=2 requests=1",
+                    "feature=promotion requests=2",
+                    "feature=suspect requests=1",
                     "servers=3 terms=1 entries=1 duplicates=1",
                     "servers=2 terms=2 entries=1 crashes=1"
                 }) {
