@@ -1,15 +1,27 @@
 package io.jangada.sim.check;
 
 import io.jangada.raft.HardState;
+import io.jangada.raft.Output;
 import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * I6: the term, commit index and applied index of a running member never decrease, and its durable
- * term and vote survive a restart.
+ * I6: the term, commit index and applied index of a running member never decrease, it never withdraws
+ * a vote, and its durable term and vote survive a restart.
  */
 final class MonotonicState extends Invariant {
+
+    @Override
+    @Nullable String onOutput(ClusterView cluster, ShadowMember server, Output output) {
+        if (!(output instanceof Output.SaveHardState(HardState next))) {
+            return null;
+        }
+        HardState durable = server.durableHardState;
+        return durable.currentTerm() == next.currentTerm() && durable.votedFor() != null && next.votedFor() == null
+                ? "%s withdrew its vote for %s in term %d".formatted(server, durable.votedFor(), next.currentTerm())
+                : null;
+    }
 
     @Override
     @Nullable String onStep(ClusterView cluster, ShadowMember server, Status now) {

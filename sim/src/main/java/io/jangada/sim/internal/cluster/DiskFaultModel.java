@@ -28,6 +28,8 @@ public final class DiskFaultModel implements SimDisk.Faults {
     /** A file that a member writes all the time, never fsyncs, and can do without. */
     static final String COMMIT_HINT = "commit";
 
+    private static final String VOTE = "vote";
+
     private final SimWorld<?> world;
     private final Choice choice;
     private final CrashPointInjector crashPoints;
@@ -42,6 +44,10 @@ public final class DiskFaultModel implements SimDisk.Faults {
     private long tailLostUntil;
     private int operationsLeft = -1;
     private boolean faulted;
+
+    private enum VoteWrites { UNWATCHED, SUCCEEDED, FAILED }
+
+    private VoteWrites voteWrites = VoteWrites.UNWATCHED;
 
     DiskFaultModel(SimWorld<?> world, Choice choice, CrashPointInjector crashPoints) {
         this.world = world;
@@ -100,8 +106,31 @@ public final class DiskFaultModel implements SimDisk.Faults {
         operationsLeft = -1;
     }
 
+    /** Sets whether a member runs on this disk, which must stop if it cannot write its vote (R8). */
+    void watchVoteWrites(boolean running) {
+        voteWrites = running ? VoteWrites.SUCCEEDED : VoteWrites.UNWATCHED;
+    }
+
+    /** The vote has two copies, so ignoring one failed write would lose nothing by itself. */
+    private void checkVoteWrite(SimDisk.Kind kind, SimDisk.Fault fault) {
+        if (voteWrites == VoteWrites.FAILED && kind == SimDisk.Kind.WRITE) {
+            world.report("I9", "a member keeps writing its vote after a write or fsync of it failed");
+        }
+        if (voteWrites == VoteWrites.SUCCEEDED && kind != SimDisk.Kind.READ && fault == SimDisk.Fault.IO_ERROR) {
+            voteWrites = VoteWrites.FAILED;
+        }
+    }
+
     @Override
     public SimDisk.Fault next(SimDisk.Kind kind, String file) {
+        SimDisk.Fault fault = draw(kind, file);
+        if (file.equals(VOTE)) {
+            checkVoteWrite(kind, fault);
+        }
+        return fault;
+    }
+
+    private SimDisk.Fault draw(SimDisk.Kind kind, String file) {
         if (operationsLeft >= 0 && operationsLeft-- == 0) {
             throw new SimulatedCrash();
         }

@@ -348,6 +348,7 @@ public final class SimHost<R> {
         agents.clear();
         Member<R> started = assemble(config, recovered, watched);
         member = started;
+        diskFaults.watchVoteWrites(shared == null);
         world.extensions.forEach(each -> each.onStarted(this, started));
         if (durable != null) {
             durable.onStarted(started);
@@ -577,6 +578,7 @@ public final class SimHost<R> {
             return;
         }
         member = null;
+        diskFaults.watchVoteWrites(false);
         generation++;
         pausedUntil = 0;
         if (diskFaults.mayHaveLostTail()) {
