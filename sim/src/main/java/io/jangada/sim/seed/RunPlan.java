@@ -6,10 +6,13 @@ import io.jangada.sim.world.Features;
 import io.jangada.sim.world.Profile;
 import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.Setups;
+import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.Variant;
 import io.jangada.sim.world.World;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 
 /**
  * How the scene of one seed is run.
@@ -30,9 +33,12 @@ public record RunPlan(WorkloadKind workload, Profile profile, @Nullable Variant 
     }
 
     private Scene adapt(Scene scene) {
-        Setup setup =
-                profile == Profile.LEGACY ? scene.setup() : Setups.withSmallChunks(scene.setup());
-        return new Scene(scene.seed(), setup, scene.load(), scene.troubles());
+        if (profile == Profile.LEGACY) {
+            return scene;
+        }
+        Setup setup = Setups.withSmallChunks(scene.setup());
+        List<Trouble> faults = ScriptedFaults.afterTargetsReport(scene.troubles(), setup.pace());
+        return new Scene(scene.seed(), setup, scene.load(), faults);
     }
 
     private World<Result> configure(World<Result> world) {

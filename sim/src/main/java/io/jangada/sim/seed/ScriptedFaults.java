@@ -2,6 +2,7 @@ package io.jangada.sim.seed;
 
 import io.jangada.raft.Settings;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.world.Setup;
 import io.jangada.sim.world.Trouble;
 import io.jangada.sim.world.World;
 
@@ -85,6 +86,25 @@ final class ScriptedFaults {
         for (int each = 1; each <= members; each++) {
             faults.add(new Trouble.Crash(end, each, election));
         }
+    }
+
+    /**
+     * Delays the cuts of {@link #highTermStaleLog} a little. A shipped leader begins a
+     * transfer only when the target has reported its progress, which a mute target cannot do.
+     */
+    static List<Trouble> afterTargetsReport(List<Trouble> faults, Setup.Pace pace) {
+        // The report takes two messages, and the vote request two more and an fsync.
+        long delayNanos = 2 * pace.netMin() + pace.netMax() + pace.diskMin();
+        List<Trouble> delayed = new ArrayList<>(faults);
+        for (int i = 1; i < faults.size(); i++) {
+            if (faults.get(i - 1) instanceof Trouble.Transfer transfer
+                    && faults.get(i) instanceof Trouble.Cut(long at, long nanos, var links, String shape)
+                    && at == transfer.at() + 1
+                    && shape.equals("unheard")) {
+                delayed.set(i, new Trouble.Cut(at + delayNanos, nanos - delayNanos, links, shape));
+            }
+        }
+        return delayed;
     }
 
     /**
