@@ -7,8 +7,8 @@ import io.jangada.raft.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * I6: the term, commit index and applied index of a running member never decrease, it never withdraws
- * a vote, and its durable term and vote survive a restart.
+ * I6: the term, commit index and applied index of a running member never decrease, it never
+ * withdraws a vote, and its durable term and vote survive a restart.
  */
 final class MonotonicState extends Invariant {
 
@@ -18,8 +18,11 @@ final class MonotonicState extends Invariant {
             return null;
         }
         HardState durable = server.durableHardState;
-        return durable.currentTerm() == next.currentTerm() && durable.votedFor() != null && next.votedFor() == null
-                ? "%s withdrew its vote for %s in term %d".formatted(server, durable.votedFor(), next.currentTerm())
+        return durable.currentTerm() == next.currentTerm()
+                        && durable.votedFor() != null
+                        && next.votedFor() == null
+                ? "%s withdrew its vote for %s in term %d"
+                        .formatted(server, durable.votedFor(), next.currentTerm())
                 : null;
     }
 

@@ -98,7 +98,8 @@ final class ScriptedFaults {
         List<Trouble> delayed = new ArrayList<>(faults);
         for (int i = 1; i < faults.size(); i++) {
             if (faults.get(i - 1) instanceof Trouble.Transfer transfer
-                    && faults.get(i) instanceof Trouble.Cut(long at, long nanos, var links, String shape)
+                    && faults.get(i)
+                            instanceof Trouble.Cut(long at, long nanos, var links, String shape)
                     && at == transfer.at() + 1
                     && shape.equals("unheard")) {
                 delayed.set(i, new Trouble.Cut(at + delayNanos, nanos - delayNanos, links, shape));

@@ -45,7 +45,11 @@ public final class DiskFaultModel implements SimDisk.Faults {
     private int operationsLeft = -1;
     private boolean faulted;
 
-    private enum VoteWrites { UNWATCHED, SUCCEEDED, FAILED }
+    private enum VoteWrites {
+        UNWATCHED,
+        SUCCEEDED,
+        FAILED
+    }
 
     private VoteWrites voteWrites = VoteWrites.UNWATCHED;
 
@@ -106,7 +110,9 @@ public final class DiskFaultModel implements SimDisk.Faults {
         operationsLeft = -1;
     }
 
-    /** Sets whether a member runs on this disk, which must stop if it cannot write its vote (R8). */
+    /**
+     * Sets whether a member runs on this disk, which must stop if it cannot write its vote (R8).
+     */
     void watchVoteWrites(boolean running) {
         voteWrites = running ? VoteWrites.SUCCEEDED : VoteWrites.UNWATCHED;
     }
@@ -114,9 +120,12 @@ public final class DiskFaultModel implements SimDisk.Faults {
     /** The vote has two copies, so ignoring one failed write would lose nothing by itself. */
     private void checkVoteWrite(SimDisk.Kind kind, SimDisk.Fault fault) {
         if (voteWrites == VoteWrites.FAILED && kind == SimDisk.Kind.WRITE) {
-            world.report("I9", "a member keeps writing its vote after a write or fsync of it failed");
+            world.report(
+                    "I9", "a member keeps writing its vote after a write or fsync of it failed");
         }
-        if (voteWrites == VoteWrites.SUCCEEDED && kind != SimDisk.Kind.READ && fault == SimDisk.Fault.IO_ERROR) {
+        if (voteWrites == VoteWrites.SUCCEEDED
+                && kind != SimDisk.Kind.READ
+                && fault == SimDisk.Fault.IO_ERROR) {
             voteWrites = VoteWrites.FAILED;
         }
     }
