@@ -89,8 +89,8 @@ final class ScriptedFaults {
     }
 
     /**
-     * Delays the cuts of {@link #highTermStaleLog} a little. A shipped leader begins a
-     * transfer only when the target has reported its progress, which a mute target cannot do.
+     * Delays the cuts of {@link #highTermStaleLog} a little. A shipped leader begins a transfer
+     * only when the target has reported its progress, which a mute target cannot do.
      */
     static List<Trouble> afterTargetsReport(List<Trouble> faults, Setup.Pace pace) {
         // The report takes two messages, and the vote request two more and an fsync.
