@@ -50,8 +50,7 @@ final class ArchitectureTest {
     private static final Set<String> MODULES_WITHOUT_CODE = Set.of("bom", "e2e", "rules");
 
     /** The only class of {@code node} that starts threads. */
-    private static final Set<String> THREADS =
-            Set.of("io.jangada.node.internal.thread.PartThreads");
+    private static final Set<String> THREADS = Set.of("io.jangada.node.internal.thread.Threads");
 
     /**
      * Java 25 writes class files of major version 69; an importer that skips them would pass every

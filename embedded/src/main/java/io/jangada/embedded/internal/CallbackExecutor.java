@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger.Level;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinWorkerThread;
 import java.util.concurrent.RejectedExecutionException;
@@ -30,7 +29,8 @@ public final class CallbackExecutor implements Executor {
 
     private static final System.Logger LOG = System.getLogger(CallbackExecutor.class.getName());
 
-    private final ExecutorService pool;
+    private final Executor pool;
+    private final Runnable shutdown;
     private final @Nullable Executor application;
     private final AtomicInteger running = new AtomicInteger();
     private final AtomicBoolean rejectionLogged = new AtomicBoolean();
@@ -39,12 +39,19 @@ public final class CallbackExecutor implements Executor {
      * @param application the application's executor, or null to run the tasks in the pool
      */
     public CallbackExecutor(String threadName, @Nullable Executor application) {
-        this(newPool(threadName), application);
+        ForkJoinPool own = newPool(threadName);
+        this.pool = own;
+        this.shutdown = own::shutdown;
+        this.application = application;
     }
 
-    /** Takes over a pool that grows to {@link #THREADS_MAX} threads if its tasks block. */
-    public CallbackExecutor(ExecutorService pool, @Nullable Executor application) {
+    /**
+     * Uses a pool that grows to {@link #THREADS_MAX} threads if its tasks block, and that its owner
+     * shuts down.
+     */
+    public CallbackExecutor(Executor pool, @Nullable Executor application) {
         this.pool = pool;
+        this.shutdown = () -> {};
         this.application = application;
     }
 
@@ -109,6 +116,6 @@ public final class CallbackExecutor implements Executor {
 
     /** Lets the threads end once the queued tasks have run. It does not wait for them. */
     public void shutdown() {
-        pool.shutdown();
+        shutdown.run();
     }
 }

@@ -10,7 +10,9 @@ import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.internal.thread.PartRunner;
-import io.jangada.node.internal.thread.SharedScheduler;
+import io.jangada.node.internal.thread.Place.Pool;
+import io.jangada.node.internal.thread.Placement;
+import io.jangada.node.internal.thread.Scheduler;
 import io.jangada.transport.internal.mux.SharedSockets;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
@@ -28,6 +30,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Starts and ends what the groups of a {@link RaftHost} share. Thread-safe. */
@@ -109,7 +112,7 @@ public final class HostRuntime<R> {
                         settings.clientPort(),
                         settings.administrators());
         resources.push(remote::close);
-        SharedScheduler scheduler = new SharedScheduler(name, limits.budget());
+        Scheduler scheduler = new Scheduler(Placement.shared(name), limits.budget());
         resources.push(scheduler::close);
         sockets =
                 new SharedSockets(
@@ -132,22 +135,20 @@ public final class HostRuntime<R> {
         environment = new HostEnvironment(scheduler, timer, ShadedPeerSockets::new);
         callbacks =
                 new CallbackExecutor(
-                        new ElasticExecutor(
-                                "jangada-callback-" + name,
-                                CALLBACK_THREADS,
-                                CallbackExecutor.THREADS_MAX,
-                                CALLBACK_CHECK_INTERVAL,
-                                timer),
+                        scheduler.newExecutor(
+                                Pool.elastic(
+                                        "jangada-callback-" + name,
+                                        CALLBACK_THREADS,
+                                        CallbackExecutor.THREADS_MAX,
+                                        CALLBACK_CHECK_INTERVAL)),
                         settings.executor());
-        resources.push(callbacks::shutdown);
-        ElasticExecutor lifecycle =
-                new ElasticExecutor(
-                        "jangada-groups-" + name,
-                        LIFECYCLE_THREADS,
-                        LIFECYCLE_THREADS_MAX,
-                        LIFECYCLE_CHECK_INTERVAL,
-                        timer);
-        resources.push(lifecycle::shutdown);
+        Executor lifecycle =
+                scheduler.newExecutor(
+                        Pool.elastic(
+                                "jangada-groups-" + name,
+                                LIFECYCLE_THREADS,
+                                LIFECYCLE_THREADS_MAX,
+                                LIFECYCLE_CHECK_INTERVAL));
 
         gate = new RequestGate(environment, callbacks, this::stopReason);
         ReplicaOpener<R> opener =
@@ -170,7 +171,7 @@ public final class HostRuntime<R> {
     private static HostStorage openStorage(
             HostDirectory directory,
             GroupLimits limits,
-            SharedScheduler scheduler,
+            Scheduler scheduler,
             ArrayDeque<Closeable> resources)
             throws IOException {
         HostStorage storage = HostStorage.open(directory, limits, scheduler);

@@ -8,7 +8,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /**
  * Gives one part its turns as tasks of an event loop, which any number of parts may share.
@@ -17,7 +16,7 @@ import java.util.function.Consumer;
  * but always before a newly scheduled task. A part that stays busy therefore continues through the
  * timer, so that a stream of requests cannot keep the loop from reading a heartbeat.
  */
-public final class EventLoopPart {
+public final class EventLoopPart implements PlacedPart {
     /** The most tasks in a row that the signal may queue. Each has at most two turns. */
     public static final int WAKES_PER_POLL_MAX = 8;
 
@@ -27,11 +26,10 @@ public final class EventLoopPart {
     /** The timer may expire this much too early: a spare turn costs less than moving it often. */
     private static final long TIMER_EARLY_NANOS_MAX = 50_000_000;
 
+    private final Spec spec;
     private final ScheduledExecutorService loop;
     private final Part part;
     private final WakeSignal signal;
-    private final long idleNanosMax;
-    private final Runnable failureSignal;
     private final Runnable wake = this::wake;
     private final Runnable runTurns = this::runTurns;
     private final Runnable onTimer = this::onTimer;
@@ -47,26 +45,30 @@ public final class EventLoopPart {
     private long timerDueNanos;
     private int wakesSincePoll;
 
-    EventLoopPart(
-            ScheduledExecutorService loop,
-            Part part,
-            WakeSignal signal,
-            long idleNanosMax,
-            Runnable failureSignal) {
+    EventLoopPart(Spec spec, ScheduledExecutorService loop) {
+        this.spec = spec;
         this.loop = loop;
-        this.part = part;
-        this.signal = signal;
-        this.idleNanosMax = idleNanosMax;
-        this.failureSignal = failureSignal;
+        this.part = spec.part();
+        this.signal = spec.signal();
+    }
+
+    @Override
+    public Spec spec() {
+        return spec;
+    }
+
+    @Override
+    public void start() {
+        wake();
     }
 
     /** Queues a turn. On the loop itself that takes no system call. Any thread. */
-    void wake() {
+    private void wake() {
         try {
             loop.execute(runTurns);
         } catch (RejectedExecutionException ignored) {
             // The member is closing, or reportFailure will find that the loop has ended.
-            failureSignal.run();
+            spec.failureSignal().run();
         }
     }
 
@@ -88,10 +90,10 @@ public final class EventLoopPart {
                 busy = part.turn();
             }
             boolean waits = !busy && wakesSincePoll++ < WAKES_PER_POLL_MAX && signal.arm(wake);
-            setTimer(waits ? part.patience(idleNanosMax) : 0);
+            setTimer(waits ? part.patience(spec.idleNanosMax()) : 0);
         } catch (RuntimeException | Error thrown) {
             failure = thrown; // There may be no memory for a report now.
-            failureSignal.run();
+            spec.failureSignal().run();
         } finally {
             turning = null;
             // A listener may have set the flag, and a selector would then return at once.
@@ -116,7 +118,7 @@ public final class EventLoopPart {
      * If the part has thrown or the loop has ended, reports that, and gives the part a last turn on
      * the calling thread, in which a driver stops its member.
      */
-    void reportFailure(Consumer<Throwable> report) {
+    void reportFailure() {
         Throwable thrown = failure;
         if (stopped || (thrown == null && !loop.isShutdown())) {
             return;
@@ -125,10 +127,12 @@ public final class EventLoopPart {
             turning = Thread.currentThread();
             try {
                 if (!stopped) {
-                    report.accept(
-                            thrown != null
-                                    ? thrown
-                                    : new IllegalStateException("the event loop has ended"));
+                    spec.onFailure()
+                            .accept(
+                                    thrown != null
+                                            ? thrown
+                                            : new IllegalStateException(
+                                                    "the event loop has ended"));
                     part.turn();
                     stopped = true;
                 }
@@ -138,9 +142,13 @@ public final class EventLoopPart {
         }
     }
 
-    /** Starts no more turns, and waits for one in progress unless it is on {@code waiting}. */
-    void stop(Thread waiting) {
+    @Override
+    public void startNoMoreTurns() {
         stopped = true;
+    }
+
+    @Override
+    public void awaitTurn(Thread waiting) {
         if (!waiting.equals(turning)) {
             synchronized (this) {
                 signal.clear();
@@ -148,7 +156,13 @@ public final class EventLoopPart {
         }
     }
 
-    @Nullable Thread turningThread() {
+    @Override
+    public boolean isCallerOnLoop() {
+        return Thread.currentThread().equals(turning);
+    }
+
+    @Override
+    public @Nullable Thread occupiedThread() {
         return turning;
     }
 }

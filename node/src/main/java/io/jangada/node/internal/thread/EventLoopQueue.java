@@ -45,7 +45,7 @@ final class EventLoopQueue extends RunQueue {
     }
 
     @Override
-    void submit(ScheduledPart part) {
+    void submit(Job part) {
         boolean pollFirst;
         synchronized (this) {
             part.queuedNanos = clock.now();
@@ -100,11 +100,11 @@ final class EventLoopQueue extends RunQueue {
         int left;
         synchronized (this) {
             left = size();
-            ScheduledPart oldest = peek();
+            Job oldest = peek();
             load.observeWait(oldest == null ? 0 : startNanos - oldest.queuedNanos, startNanos);
         }
         do {
-            ScheduledPart part;
+            Job part;
             synchronized (this) {
                 part = poll();
                 load.observeQueue(size());

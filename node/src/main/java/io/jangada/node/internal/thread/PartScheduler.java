@@ -1,7 +1,6 @@
 package io.jangada.node.internal.thread;
 
 import io.jangada.node.Clock;
-import io.jangada.node.Node;
 import io.jangada.node.internal.budget.HostBudget;
 
 import org.jspecify.annotations.Nullable;
@@ -14,8 +13,8 @@ import java.util.function.BiConsumer;
  * an idle part is due again after a time on this clock. Any number of members may share a
  * scheduler.
  *
- * <p>{@link Node#start} uses a clock of this type to run its parts, and the default runners with
- * any other, which keeps this port out of the public API.
+ * <p>By default, each part runs as {@link Placement#DEDICATED} says. {@link NodeAccess} passes
+ * another scheduler to a member.
  */
 public interface PartScheduler extends Clock {
     /**
@@ -28,9 +27,7 @@ public interface PartScheduler extends Clock {
             String memberId,
             BiConsumer<String, Throwable> onFailure,
             @Nullable ScheduledExecutorService loop) {
-        return loop == null
-                ? new PartThreads(memberId, onFailure)
-                : new EventLoopRunner(memberId, onFailure, loop);
+        return new Scheduler(Placement.DEDICATED).newRunner(memberId, onFailure, loop);
     }
 
     /**

@@ -3,29 +3,29 @@ package io.jangada.node.internal.thread;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts that wait for a turn, oldest first. It links the parts themselves, so that a wake-up
+ * The jobs that wait for a thread, oldest first. It links the jobs themselves, so that a wake-up
  * needs no memory. The lock of this object guards it; a subclass provides the threads.
  */
 abstract class RunQueue {
-    private @Nullable ScheduledPart head;
-    private @Nullable ScheduledPart tail;
+    private @Nullable Job head;
+    private @Nullable Job tail;
     private int size;
 
-    /** Queues a part that is in no queue, and sees to its turn. Any thread; never blocks. */
-    abstract void submit(ScheduledPart part);
+    /** Queues a job that is in no queue, and sees that it runs. Any thread; never blocks. */
+    abstract void submit(Job job);
 
-    final void add(ScheduledPart part) {
+    final void add(Job job) {
         if (tail == null) {
-            head = part;
+            head = job;
         } else {
-            tail.next = part;
+            tail.next = job;
         }
-        tail = part;
+        tail = job;
         size++;
     }
 
-    final @Nullable ScheduledPart poll() {
-        ScheduledPart first = head;
+    final @Nullable Job poll() {
+        Job first = head;
         if (first != null) {
             head = first.next;
             first.next = null;
@@ -35,7 +35,7 @@ abstract class RunQueue {
         return first;
     }
 
-    final @Nullable ScheduledPart peek() {
+    final @Nullable Job peek() {
         return head;
     }
 

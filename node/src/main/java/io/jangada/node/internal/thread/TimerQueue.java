@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/** The deadlines of a {@link SharedScheduler}. A turn fires one that is due. Thread-safe. */
+/** The deadlines of a {@link Scheduler}. A turn fires one that is due. Thread-safe. */
 final class TimerQueue implements Part {
     /** Longer than any timeout or interval of a member, and too short to overflow. */
     private static final long NEVER_NANOS = TimeUnit.DAYS.toNanos(1000);

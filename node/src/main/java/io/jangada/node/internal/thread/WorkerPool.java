@@ -1,5 +1,7 @@
 package io.jangada.node.internal.thread;
 
+import io.jangada.node.internal.thread.Place.Pool;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -7,23 +9,18 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Gives turns to parts that may block, on a few threads that start on demand. A worker that is
- * stuck in a turn while other parts wait is replaced. It is never interrupted, and a surplus worker
- * ends when it has been idle for a second.
+ * Runs jobs that may block, on the threads of a {@link Pool}. A worker that is stuck in a job while
+ * others wait is replaced. It is never interrupted, and a surplus worker ends when it has been idle
+ * for a second.
  */
 final class WorkerPool extends RunQueue {
-    /** Stalls are counted in checks, so that a pause of the whole process is none. */
-    static final long CHECK_NANOS = 10_000_000;
-
     /** A worker that waits or sleeps leaves its core free, so it is replaced early. */
     private static final int WAITING_CHECKS_MAX = 2;
 
     static final int RUNNING_CHECKS_MAX = 25;
     private static final long SURPLUS_IDLE_NANOS = 1_000_000_000;
 
-    private final String threadName;
-    private final int parallelism;
-    private final int threadsMax;
+    private final Pool pool;
     private final TimerQueue.Deadline check;
     private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
 
@@ -33,10 +30,13 @@ final class WorkerPool extends RunQueue {
     /** The workers that are neither parked nor stuck. */
     private int active;
 
-    /** Those of the active workers that are about to take a part. */
+    /** Those of the active workers that are about to take a job. */
     private int searching;
 
+    private int stuck;
+    private int startedThreads;
     private int holds;
+    private boolean draining;
     private boolean closed;
 
     private enum State {
@@ -47,28 +47,74 @@ final class WorkerPool extends RunQueue {
     }
 
     private final class Worker {
-        final Thread thread = PartThreads.newSharedThread(threadName, () -> work(this));
+        final Thread thread =
+                Threads.newShared(pool.threadName().apply(startedThreads++), () -> work(this));
         State state = State.PARKED;
         int checksInTurn;
         long parkedAtNanos;
     }
 
-    WorkerPool(String threadName, int parallelism, int replacementsMax, TimerQueue timers) {
-        this.threadName = threadName;
-        this.parallelism = parallelism;
-        this.threadsMax = parallelism + replacementsMax;
-        this.workers = new ArrayList<>(threadsMax);
+    /** A task of {@link #execute}. */
+    private static final class Task extends Job {
+        private final Runnable task;
+
+        Task(Runnable task) {
+            this.task = task;
+        }
+
+        @Override
+        boolean run() {
+            try {
+                task.run();
+            } catch (Throwable thrown) {
+                report(thrown);
+            }
+            Thread.interrupted(); // One task must not interrupt the next.
+            return false;
+        }
+
+        private static void report(Throwable thrown) {
+            Thread thread = Thread.currentThread();
+            try {
+                thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);
+            } catch (Throwable ignored) {
+                // The JVM ignores it too, and the pool counts on this worker.
+            }
+        }
+    }
+
+    WorkerPool(Pool pool, TimerQueue timers) {
+        this.pool = pool;
+        this.workers = new ArrayList<>(pool.threadsMax());
         this.check = timers.newDeadline(() -> LockSupport.unpark(replaceStuckWorkers()));
     }
 
     @Override
-    void submit(ScheduledPart part) {
+    void submit(Job job) {
         Thread chosen;
         synchronized (this) {
-            add(part);
+            add(job);
             chosen = dispatch(holds == 0);
         }
         LockSupport.unpark(chosen);
+    }
+
+    /** Queues a task, or gives it a virtual thread after {@link #drain}. Never blocks. */
+    void execute(Runnable task) {
+        boolean accepted;
+        Thread chosen = null;
+        synchronized (this) {
+            accepted = !draining;
+            if (accepted) {
+                add(new Task(task));
+                chosen = dispatch(true);
+            }
+        }
+        if (accepted) {
+            LockSupport.unpark(chosen);
+        } else {
+            Threads.startVirtual(task);
+        }
     }
 
     /** Wakes no worker until {@link #release}, or until the next check if the caller blocks. */
@@ -86,7 +132,7 @@ final class WorkerPool extends RunQueue {
     }
 
     /**
-     * Chooses one worker, which wakes the next if it leaves parts in the queue. The caller unparks
+     * Chooses one worker, which wakes the next if it leaves jobs in the queue. The caller unparks
      * it outside the lock, for which the worker would otherwise wait at once.
      */
     private @Nullable Thread dispatch(boolean mayWake) {
@@ -94,16 +140,20 @@ final class WorkerPool extends RunQueue {
             return null;
         }
         try {
-            Worker worker = mayWake && active < parallelism ? findWorker() : null;
+            Worker worker = mayWake && hasRoomForWorker() ? findWorker() : null;
             if (worker != null) {
                 setState(worker, State.SEARCHING);
                 return worker.thread;
             }
-            check.fireWithin(CHECK_NANOS);
+            check.fireWithin(pool.checkNanos());
         } catch (OutOfMemoryError ignored) {
-            // The part stays queued, and the next wake-up of any part tries again.
+            // The job stays queued, and the next one tries again.
         }
         return null;
+    }
+
+    private boolean hasRoomForWorker() {
+        return active < pool.parallelism() + (pool.replacementsPerStuck() - 1) * stuck;
     }
 
     /** Prefers the oldest workers, so that surplus ones stay idle. */
@@ -113,7 +163,7 @@ final class WorkerPool extends RunQueue {
                 return worker;
             }
         }
-        return workers.size() < threadsMax ? startWorker() : null;
+        return workers.size() < pool.threadsMax() ? startWorker() : null;
     }
 
     private @Nullable Worker startWorker() {
@@ -137,6 +187,7 @@ final class WorkerPool extends RunQueue {
 
     private void count(State state, int change) {
         searching += state == State.SEARCHING ? change : 0;
+        stuck += state == State.STUCK ? change : 0;
         active += state == State.SEARCHING || state == State.IN_TURN ? change : 0;
     }
 
@@ -154,20 +205,20 @@ final class WorkerPool extends RunQueue {
     }
 
     private void work(Worker self) {
-        ScheduledPart part = null;
+        Job job = null;
         do {
-            ScheduledPart busy = part != null && part.run() ? part : null;
+            Job busy = job != null && job.run() ? job : null;
             Thread chosen;
             synchronized (this) {
-                part = exchange(self, busy);
+                job = exchange(self, busy);
                 chosen = dispatch(true);
             }
             LockSupport.unpark(chosen);
-        } while (part != null || park(self));
+        } while (job != null || park(self));
     }
 
-    /** Puts a part that is still busy behind the others, and takes the first. */
-    private @Nullable ScheduledPart exchange(Worker self, @Nullable ScheduledPart busy) {
+    /** Puts a job that is still busy behind the others, and takes the first. */
+    private @Nullable Job exchange(Worker self, @Nullable Job busy) {
         if (self.state == State.PARKED) {
             return null;
         }
@@ -175,7 +226,7 @@ final class WorkerPool extends RunQueue {
             add(busy);
         }
         setState(self, State.PARKED);
-        ScheduledPart next = closed || active >= parallelism ? null : poll();
+        Job next = closed || !hasRoomForWorker() ? null : poll();
         if (next == null) {
             self.parkedAtNanos = System.nanoTime();
         } else {
@@ -186,25 +237,39 @@ final class WorkerPool extends RunQueue {
 
     /** Returns false if the worker has to end. */
     private boolean park(Worker self) {
-        boolean surplus;
+        long idleNanosMax;
         synchronized (this) {
             if (self.state != State.PARKED) {
                 return true;
             }
-            surplus = workers.indexOf(self) >= parallelism;
-            if (closed
-                    || (surplus && System.nanoTime() - self.parkedAtNanos >= SURPLUS_IDLE_NANOS)) {
+            boolean surplus = workers.indexOf(self) >= pool.parallelism();
+            idleNanosMax = surplus ? SURPLUS_IDLE_NANOS : pool.idleNanosMax();
+            if (closed || draining || System.nanoTime() - self.parkedAtNanos >= idleNanosMax) {
                 workers.remove(self);
                 return false;
             }
         }
-        LockSupport.parkNanos(this, surplus ? SURPLUS_IDLE_NANOS : Long.MAX_VALUE);
+        LockSupport.parkNanos(this, idleNanosMax);
         Thread.interrupted(); // The application may have kept this thread, and interrupted it.
         return true;
     }
 
     synchronized int threadCount() {
         return workers.size();
+    }
+
+    synchronized boolean hasQueuedJobs() {
+        return size() > 0;
+    }
+
+    /** Lets the workers end once the queued tasks have run. It does not wait for them. */
+    synchronized void drain() {
+        draining = true;
+        for (Worker worker : workers) {
+            if (worker.state == State.PARKED) {
+                LockSupport.unpark(worker.thread);
+            }
+        }
     }
 
     /** Lets each worker end after its turn, and waits for those that are in none. */
@@ -219,6 +284,6 @@ final class WorkerPool extends RunQueue {
                 }
             }
         }
-        ending.forEach(thread -> PartThreads.join(thread, Long.MAX_VALUE));
+        ending.forEach(thread -> Threads.join(thread, Long.MAX_VALUE));
     }
 }

@@ -1,7 +1,6 @@
 /**
- * Runs the parts of a member, and wakes them when work arrives. A {@code PartScheduler} chooses the
- * threads; by default, {@code PartThreads} gives each part its own, and {@code SharedScheduler}
- * runs many members on a few.
+ * Runs the parts of a member, and wakes them when work arrives. The {@code Placement} of a {@code
+ * Scheduler} chooses the threads: one for each part, or a few for many members.
  *
  * <p>Internal to Jangada: not exported, and outside the compatibility promise.
  */

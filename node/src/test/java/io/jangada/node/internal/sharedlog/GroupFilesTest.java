@@ -3,7 +3,9 @@ package io.jangada.node.internal.sharedlog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.node.internal.thread.PartThreads;
+import io.jangada.node.internal.thread.PartRunner;
+import io.jangada.node.internal.thread.Placement;
+import io.jangada.node.internal.thread.Scheduler;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.testing.Await;
@@ -73,7 +75,9 @@ class GroupFilesTest {
         GroupFiles files = new GroupFiles(2);
         SharedLog.Directories directories = key -> files.open(root.resolve("replica-" + key));
         Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
-        PartThreads threads = new PartThreads("test", (_, cause) -> failures.add(cause));
+        PartRunner threads =
+                new Scheduler(Placement.DEDICATED)
+                        .newRunner("test", (_, cause) -> failures.add(cause), null);
         try (Disk catalog = files.open(root.resolve("catalog"));
                 SharedLog log =
                         SharedLog.open(

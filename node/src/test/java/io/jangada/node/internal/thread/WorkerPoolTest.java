@@ -9,6 +9,7 @@ import io.jangada.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -20,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class WorkerPoolTest {
     private final AtomicLong now = new AtomicLong();
     private final TimerQueue timers = new TimerQueue(now::get, () -> {});
-    private final WorkerPool pool = new WorkerPool("test", 1, 2, timers);
+    private final WorkerPool pool = new WorkerPool(Place.Pool.fixed("test", 1, 2), timers);
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
     private final CompletableFuture<Boolean> gate = new CompletableFuture<>();
     private final List<String> events = new CopyOnWriteArrayList<>();
@@ -32,9 +33,18 @@ final class WorkerPoolTest {
         pool.close();
     }
 
-    private ScheduledPart start(RunQueue queue, Part part) {
-        var spec = new ScheduledPart.Spec("part", part, new WakeSignal(), Long.MAX_VALUE, false);
-        ScheduledPart started = new ScheduledPart(spec, queue, timers, (_, _) -> {});
+    private QueuedPart start(RunQueue queue, Part part) {
+        var spec =
+                new PlacedPart.Spec(
+                        "part",
+                        "",
+                        part,
+                        new WakeSignal(),
+                        Long.MAX_VALUE,
+                        false,
+                        _ -> {},
+                        () -> {});
+        QueuedPart started = new QueuedPart(spec, queue, timers);
         started.wake();
         return started;
     }
@@ -45,14 +55,14 @@ final class WorkerPoolTest {
     }
 
     private void check() {
-        now.addAndGet(WorkerPool.CHECK_NANOS);
+        now.addAndGet(Place.Pool.CHECK_NANOS);
         timers.turn();
     }
 
     @Test
     void queuesEachPartOnceInTheOrderOfTheWakeUps() {
         start(pool, gate::join);
-        ScheduledPart first = start(pool, () -> note("first"));
+        QueuedPart first = start(pool, () -> note("first"));
         start(pool, () -> note("second"));
         first.wake();
         start(pool, () -> note("last"));
@@ -90,6 +100,33 @@ final class WorkerPoolTest {
         gate.complete(false);
 
         Await.until(() -> events.size() == 4 && pool.threadCount() == 1);
+    }
+
+    @Test
+    void elasticPoolReplacesEachStuckWorkerWithTwo() {
+        var elastic =
+                new WorkerPool(
+                        Place.Pool.elastic("test", 1, 9, Duration.ofNanos(Place.Pool.CHECK_NANOS)),
+                        timers);
+        List<Thread> blocked = new CopyOnWriteArrayList<>();
+        for (int i = 0; i < 9; i++) {
+            elastic.execute(() -> {
+                blocked.add(Thread.currentThread());
+                gate.join();
+            });
+        }
+        for (int threads : new int[] {1, 3, 7, 9}) {
+            Await.until(() ->
+                    blocked.size() == threads && blocked.stream().allMatch(this::waitsAtGate));
+            assertThat(elastic.threadCount()).isEqualTo(threads);
+            check();
+            check();
+        }
+        elastic.drain();
+    }
+
+    private boolean waitsAtGate(Thread thread) {
+        return thread.getState() == Thread.State.WAITING;
     }
 
     @Test

@@ -15,8 +15,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 
-final class SharedSchedulerTest {
-    private final SharedScheduler scheduler = new SharedScheduler("test");
+final class SharedPlacementTest {
+    private final Scheduler scheduler = new Scheduler(Placement.shared("test"));
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Boolean> gate = new CompletableFuture<>();

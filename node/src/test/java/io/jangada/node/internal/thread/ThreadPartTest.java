@@ -12,11 +12,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-class PartThreadsTest {
+class ThreadPartTest {
+    private final Scheduler scheduler = new Scheduler(Placement.DEDICATED);
+
     /** This happens when the fatal error handler closes the node on the Raft thread. */
     @Test
     void stopsFromWithinTurnThatDefersSignal() {
-        PartThreads threads = new PartThreads("test", (_, _) -> {});
+        PartRunner threads = scheduler.newRunner("test", (_, _) -> {}, null);
         WakeSignal signal = new WakeSignal();
         CompletableFuture<Thread> idle = new CompletableFuture<>();
         threads.start(
@@ -40,15 +42,16 @@ class PartThreadsTest {
     void retriesFailureReportThatRanOutOfMemory() {
         AtomicInteger attempts = new AtomicInteger();
         CompletableFuture<String> reported = new CompletableFuture<>();
-        PartThreads threads =
-                new PartThreads(
+        PartRunner threads =
+                scheduler.newRunner(
                         "test",
                         (what, _) -> {
                             if (attempts.incrementAndGet() < 3) {
                                 throw new OutOfMemoryError("in the report");
                             }
                             reported.complete(what);
-                        });
+                        },
+                        null);
         Part failing =
                 () -> {
                     throw new OutOfMemoryError("in the part");
@@ -78,7 +81,7 @@ class PartThreadsTest {
                         return VirtualCluster.MILLISECOND;
                     }
                 };
-        PartThreads threads = new PartThreads("test", (_, _) -> {});
+        PartRunner threads = scheduler.newRunner("test", (_, _) -> {}, null);
         threads.start(
                 "impatient",
                 new WakeSignal().deferDuring(impatient),

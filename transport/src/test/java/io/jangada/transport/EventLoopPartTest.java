@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.Part;
 import io.jangada.node.internal.thread.EventLoopPart;
-import io.jangada.node.internal.thread.EventLoopRunner;
+import io.jangada.node.internal.thread.PartRunner;
+import io.jangada.node.internal.thread.Placement;
+import io.jangada.node.internal.thread.Scheduler;
 import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.testing.Await;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
@@ -24,14 +26,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs parts on a real Netty loop, which the module {@code node} lacks. */
-final class EventLoopRunnerTest {
+final class EventLoopPartTest {
     private static final long DAY_NANOS = TimeUnit.DAYS.toNanos(1);
 
     private final ShadedPeerSockets sockets = new ShadedPeerSockets();
     private final ScheduledExecutorService loop = sockets.raftLoop();
     private final List<String> reports = new CopyOnWriteArrayList<>();
-    private final EventLoopRunner runner =
-            new EventLoopRunner("test", (what, _) -> reports.add(what), loop);
+    private final Scheduler scheduler = new Scheduler(Placement.DEDICATED);
+    private final PartRunner runner =
+            scheduler.newRunner("test", (what, _) -> reports.add(what), loop);
     private final WakeSignal signal = new WakeSignal();
     private final AtomicInteger turns = new AtomicInteger();
 
@@ -96,7 +99,8 @@ final class EventLoopRunnerTest {
                             return turns.incrementAndGet() == 1 ? usual / 2 : usual;
                         }
                     };
-            new EventLoopRunner("test", (_, _) -> {}, timers)
+            scheduler
+                    .newRunner("test", (_, _) -> {}, timers)
                     .startNonBlocking("raft", part, signal, DAY_NANOS);
             Await.until(() -> timers.getCompletedTaskCount() == 1);
             Runnable first = timers.getQueue().element();
