@@ -13,7 +13,6 @@ final class ServerThreadsTest {
     void onlyListedServerClassesStartThreads() {
         List<String> starters =
                 List.of(
-                        "server.schedule.Scheduler",
                         // Pools that serve calls.
                         "frontend.http.HttpServer",
                         "server.etcd.auth.PasswordHasher",

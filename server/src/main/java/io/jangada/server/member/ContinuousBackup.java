@@ -11,7 +11,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.etcd.state.BackupPolicy;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.schedule.Scheduler;
+import io.jangada.server.schedule.BackgroundJobs;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +25,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Runs the parts of the continuous backup. They have a scheduler of their own, because they stop
- * after the last client, and so later than the {@link Housekeeping}.
+ * Runs the parts of the continuous backup. They are jobs of their own, because they stop after the
+ * last client, and so later than the {@link Housekeeping}.
  */
 final class ContinuousBackup implements AutoCloseable {
-    private final Scheduler scheduler = new Scheduler();
+    private final BackgroundJobs background = new BackgroundJobs();
     private final BackupUploader uploader;
 
     /** Starts the backup, or returns null if the member has no target. */
@@ -73,17 +73,17 @@ final class ContinuousBackup implements AutoCloseable {
                                 InstantSource.system(),
                                 new SecureRandom()::nextInt,
                                 newJobExecutor()));
-        Scheduler.Slot limitSlot = scheduler.newBlockingSlot("limiting a full backup");
+        BackgroundJobs.Slot limitSlot = background.newBlockingSlot("limiting a full backup");
         limitSlot.start(source.snapshotLimit(limitSlot::wake));
-        scheduler
+        background
                 .newSlot("the backup's catch-up probe")
                 .start(new CatchUpProbe(source.node(), spool, InstantSource.system()));
-        scheduler.newBlockingSlot("the continuous backup").start(uploader);
+        background.newBlockingSlot("the continuous backup").start(uploader);
     }
 
     private Executor newJobExecutor() {
         Queue<Runnable> jobs = new ConcurrentLinkedQueue<>();
-        Scheduler.Slot slot = scheduler.newBlockingSlot("a job of the continuous backup");
+        BackgroundJobs.Slot slot = background.newBlockingSlot("a job of the continuous backup");
         Part runner =
                 () -> {
                     Runnable job = jobs.poll();
@@ -106,6 +106,6 @@ final class ContinuousBackup implements AutoCloseable {
     /** Waits a few seconds for the upload of the last changes. */
     @Override
     public void close() {
-        scheduler.close();
+        background.close();
     }
 }

@@ -13,7 +13,7 @@ import io.jangada.server.config.StatefulSetConfig;
 import io.jangada.server.datadir.StoreScrubber;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.kubernetes.MembershipReconciler;
-import io.jangada.server.schedule.Scheduler;
+import io.jangada.server.schedule.BackgroundJobs;
 
 import java.security.SecureRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,10 +27,11 @@ final class Housekeeping implements AutoCloseable {
     private final MemberState state;
     private final Replica replica;
     private final Node<?> node;
-    private final Scheduler scheduler = new Scheduler();
+    private final BackgroundJobs background = new BackgroundJobs();
     private final LeaseTimer leases;
-    private final Scheduler.Slot publisherSlot = scheduler.newSlot("publishing the attributes");
-    private final Scheduler.Slot readinessSlot = scheduler.newSlot("the readiness check");
+    private final BackgroundJobs.Slot publisherSlot =
+            background.newSlot("publishing the attributes");
+    private final BackgroundJobs.Slot readinessSlot = background.newSlot("the readiness check");
     private final AttributePublisher publisher;
     private final StoreScrubber scrubber;
     private final ConsistencyCheckRunner checks;
@@ -48,7 +49,7 @@ final class Housekeeping implements AutoCloseable {
         this.replica = replica;
         this.node = replica.node();
         Clock clock = state.clock;
-        Scheduler.Slot leaseSlot = scheduler.newSlot("lease expiry check");
+        BackgroundJobs.Slot leaseSlot = background.newSlot("lease expiry check");
         leases = new LeaseTimer(replica, clock, new SecureRandom()::nextLong, leaseSlot::wake);
         publisher = new AttributePublisher(config, state, replica, publisherSlot::wake);
         scrubber = new StoreScrubber(state.store, config.scrubInterval(), clock);
@@ -73,22 +74,22 @@ final class Housekeeping implements AutoCloseable {
 
     /** Starts the parts that run once the member accepts connections. */
     void onListening(ReadinessMonitor readiness, AdmissionController admission) {
-        Scheduler.Slot checkSlot = scheduler.newBlockingSlot("the consistency check");
+        BackgroundJobs.Slot checkSlot = background.newBlockingSlot("the consistency check");
         state.checkerWork.connect(checkSlot::wake);
         checkSlot.start(checks);
         node.addListener(ReadinessMonitor.listener(readinessSlot::wake));
         readinessSlot.start(readiness);
-        Scheduler.Slot lagSlot = scheduler.newSlot("sampling the lag of the event loops");
+        BackgroundJobs.Slot lagSlot = background.newSlot("sampling the lag of the event loops");
         lagSlot.start(admission.monitor(EventLoops.connections(), state.clock, lagSlot::wake));
         StatefulSetConfig set = config.statefulSet();
         if (set != null) {
-            scheduler
+            background
                     .newBlockingSlot("following the StatefulSet")
                     .start(new MembershipReconciler(set, replica, state.clock));
         }
         AutoCompaction.Policy retention = config.compaction();
         if (retention != null) {
-            scheduler
+            background
                     .newSlot("auto-compaction")
                     .start(new AutoCompaction(replica, state.clock, retention));
         }
@@ -102,10 +103,10 @@ final class Housekeeping implements AutoCloseable {
         publisherSlot.start(publisher.start());
         Part versionLog = new ClusterVersionLog(node, state.attributes, config.maxClusterVersion());
         versionLog.turn(); // The version precedes "ready" in the log.
-        scheduler.newSlot("logging the cluster version").start(versionLog);
+        background.newSlot("logging the cluster version").start(versionLog);
         if (!config.scrubInterval().isZero()) {
             scrubber.scheduleNextPass();
-            scheduler.newBlockingSlot("scrubbing the store").start(scrubber);
+            background.newBlockingSlot("scrubbing the store").start(scrubber);
         }
     }
 
@@ -129,6 +130,6 @@ final class Housekeeping implements AutoCloseable {
     @Override
     public void close() {
         checks.cancel();
-        scheduler.close();
+        background.close();
     }
 }

@@ -6,11 +6,13 @@ import io.jangada.node.Part;
 
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-final class SchedulerTest {
+final class BackgroundJobsTest {
     private final Semaphore turns = new Semaphore(0);
     private final Semaphore gate = new Semaphore(0);
 
@@ -26,10 +28,10 @@ final class SchedulerTest {
 
     @Test
     void blockedPartDelaysNoOther() throws InterruptedException {
-        try (Scheduler scheduler = new Scheduler()) {
-            scheduler.newBlockingSlot("first").start(this::blockedTurn);
-            scheduler.newBlockingSlot("second").start(this::blockedTurn);
-            scheduler.newSlot("third").start(this::blockedTurn);
+        try (BackgroundJobs background = new BackgroundJobs()) {
+            background.newBlockingSlot("first").start(this::blockedTurn);
+            background.newBlockingSlot("second").start(this::blockedTurn);
+            background.newSlot("third").start(this::blockedTurn);
             awaitTurns(3);
             gate.release(3);
         }
@@ -37,14 +39,42 @@ final class SchedulerTest {
 
     @Test
     void wakeDuringATurnGivesAnother() throws InterruptedException {
-        try (Scheduler scheduler = new Scheduler()) {
-            Scheduler.Slot slot = scheduler.newBlockingSlot("part");
+        try (BackgroundJobs background = new BackgroundJobs()) {
+            BackgroundJobs.Slot slot = background.newBlockingSlot("part");
             slot.start(this::blockedTurn);
             awaitTurns(1);
             slot.wake();
             gate.release(2);
             awaitTurns(1);
         }
+    }
+
+    @Test
+    void partIsClosedAfterTheTurnInProgressAndThenTheThreadsEnd() throws InterruptedException {
+        CompletableFuture<Thread> closedOn = new CompletableFuture<>();
+        class Blocked implements Part, AutoCloseable {
+            @Override
+            public boolean turn() {
+                return blockedTurn();
+            }
+
+            @Override
+            public void close() {
+                closedOn.complete(Thread.currentThread());
+            }
+        }
+        BackgroundJobs background = new BackgroundJobs();
+        background.newBlockingSlot("part").start(new Blocked());
+        awaitTurns(1);
+
+        Thread.currentThread().interrupt(); // This ends the wait, as its timeout would.
+        background.close();
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(closedOn).isNotDone();
+        gate.release();
+
+        assertThat(closedOn.join().getName()).isEqualTo("jangada-background-0");
+        assertThat(closedOn.join().join(Duration.ofMinutes(1))).isTrue();
     }
 
     @Test
@@ -73,13 +103,13 @@ final class SchedulerTest {
                 closes.incrementAndGet();
             }
         }
-        Scheduler scheduler = new Scheduler();
-        Scheduler.Slot slot = scheduler.newSlot("part");
+        BackgroundJobs background = new BackgroundJobs();
+        BackgroundJobs.Slot slot = background.newSlot("part");
         slot.start(new FailsOnce());
         awaitTurns(3);
-        scheduler.close();
+        background.close();
         slot.wake();
-        scheduler.close();
+        background.close();
         assertThat(closes).hasValue(1);
     }
 }

@@ -1,0 +1,168 @@
+package io.jangada.server.schedule;
+
+import io.jangada.node.Part;
+import io.jangada.node.internal.thread.PartRunner;
+import io.jangada.node.internal.thread.Place;
+import io.jangada.node.internal.thread.Placement;
+import io.jangada.node.internal.thread.Scheduler;
+import io.jangada.node.internal.thread.WakeSignal;
+
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The {@link Part}s of a member whose failure does not stop it. A turn that throws is logged and
+ * retried, and a part is closed after its last turn. A part that states no idle time sleeps until
+ * it is woken.
+ *
+ * <p>All parts that never block share one thread. One that may block borrows a thread for each
+ * turn, so it delays no other part.
+ */
+public final class BackgroundJobs implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(BackgroundJobs.class.getName());
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long CLOSE_TIMEOUT_SECONDS = 5;
+
+    /** Far more than a member has parts that may block. */
+    private static final int BLOCKING_THREADS_MAX = 64;
+
+    private static final Placement PLACEMENT =
+            Placement.of(
+                    Place.Pool.cached("jangada-background-", BLOCKING_THREADS_MAX),
+                    new Place.WithTimers(),
+                    "jangada-timers");
+
+    private final Scheduler scheduler = new Scheduler(PLACEMENT);
+    private final PartRunner runner =
+            scheduler.newRunner("server", (what, cause) -> LOG.log(Level.ERROR, what, cause), null);
+
+    /** The jobs that have to be closed. Guarded by this. */
+    private final List<Job> closeable = new ArrayList<>();
+
+    private volatile boolean closed;
+
+    /**
+     * Returns a slot for a part that never blocks. The log says "{@code name} failed" if a turn
+     * throws.
+     */
+    public Slot newSlot(String name) {
+        return new Slot(name, false);
+    }
+
+    /** Returns a slot for a part that may wait for the disk. */
+    public Slot newBlockingSlot(String name) {
+        return new Slot(name, true);
+    }
+
+    /** The place of one part. It exists first, so that the part can be given {@link #wake}. */
+    public final class Slot {
+        private final String name;
+        private final boolean blocking;
+        private final WakeSignal signal = new WakeSignal();
+
+        private Slot(String name, boolean blocking) {
+            this.name = name;
+            this.blocking = blocking;
+        }
+
+        /** Gives the part its first turn, unless the jobs are closed. */
+        public void start(Part part) {
+            synchronized (BackgroundJobs.this) {
+                if (closed) {
+                    return;
+                }
+                Job job = new Job(this, part);
+                if (part instanceof AutoCloseable) {
+                    closeable.add(job);
+                }
+                if (blocking) {
+                    runner.start(name, job, signal, Long.MAX_VALUE);
+                } else {
+                    runner.startNonBlocking(name, job, signal, Long.MAX_VALUE);
+                }
+            }
+        }
+
+        /** Asks for a turn that begins after this call. Any thread. */
+        public void wake() {
+            signal.run();
+        }
+    }
+
+    private final class Job implements Part {
+        private final Slot slot;
+        private final Part part;
+        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+        private long idleNanos;
+
+        Job(Slot slot, Part part) {
+            this.slot = slot;
+            this.part = part;
+        }
+
+        @Override
+        public boolean turn() {
+            if (closed) {
+                end();
+                return false;
+            }
+            try {
+                idleNanos = part.turn() ? 0 : part.patience(Long.MAX_VALUE);
+            } catch (RuntimeException | Error fault) {
+                LOG.log(Level.ERROR, slot.name + " failed", fault);
+                idleNanos = RETRY_NANOS;
+            }
+            return idleNanos <= 0;
+        }
+
+        @Override
+        public long patience(long usual) {
+            return closed ? usual : Math.min(usual, idleNanos);
+        }
+
+        private void end() {
+            try {
+                if (!ended.isDone() && part instanceof AutoCloseable resource) {
+                    resource.close();
+                }
+            } catch (Exception fault) {
+                LOG.log(Level.ERROR, slot.name + " failed", fault);
+            } finally {
+                ended.complete(null);
+            }
+        }
+    }
+
+    /**
+     * Starts no further turn. Each {@link AutoCloseable} part is closed after its last turn, and
+     * this waits up to five seconds for that.
+     */
+    @Override
+    public void close() {
+        List<Job> ending;
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+            ending = List.copyOf(closeable);
+        }
+        ending.forEach(job -> job.slot.wake());
+        CompletableFuture<?>[] ends =
+                ending.stream().map(job -> job.ended).toArray(CompletableFuture<?>[]::new);
+        try {
+            CompletableFuture.allOf(ends)
+                    .thenRun(scheduler::close)
+                    .get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException _) {
+            // The threads end when the last part is closed.
+        }
+    }
+}
