@@ -6,6 +6,7 @@ import io.jangada.node.internal.apply.IndexWaiters;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.QueryRunner;
 import io.jangada.node.internal.apply.SnapshotGuard;
+import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.driver.CatchUpWorker;
@@ -26,7 +27,6 @@ import io.jangada.node.internal.session.ByteQueue;
 import io.jangada.node.internal.session.SessionReply;
 import io.jangada.node.internal.snapshot.SnapshotExporter;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
-import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.internal.timing.PhaseListener;
 import io.jangada.node.internal.timing.PhaseListeners;
 import io.jangada.node.internal.timing.ProposalPhases;
@@ -137,6 +137,32 @@ public final class Member<R> {
             Wakes wakes,
             Instruments instruments,
             VersionSupport versions) {
+        return assemble(
+                config,
+                storage,
+                machine,
+                transport,
+                clock,
+                chance,
+                stop,
+                wakes,
+                instruments,
+                versions,
+                null);
+    }
+
+    static <R> Member<R> assemble(
+            Config config,
+            Opening.Recovered storage,
+            StateMachine<R> machine,
+            Transport transport,
+            Clock clock,
+            Chance chance,
+            Stop stop,
+            Wakes wakes,
+            Instruments instruments,
+            VersionSupport versions,
+            @Nullable HostBudget hostBudget) {
         Member<R> member =
                 new Member<>(
                         config,
@@ -149,7 +175,8 @@ public final class Member<R> {
                         wakes,
                         instruments,
                         versions,
-                        true);
+                        true,
+                        hostBudget);
         member.inbox.stopRoutineWakes();
         member.setScrubPolicy(ScrubPolicy.DEFAULT);
         return member;
@@ -202,9 +229,36 @@ public final class Member<R> {
             Instruments instruments,
             VersionSupport versions,
             boolean shortcuts) {
+        this(
+                config,
+                storage,
+                machine,
+                transport,
+                clock,
+                chance,
+                stop,
+                wakes,
+                instruments,
+                versions,
+                shortcuts,
+                null);
+    }
+
+    Member(
+            Config config,
+            Opening.Recovered storage,
+            StateMachine<R> machine,
+            Transport transport,
+            Clock clock,
+            Chance chance,
+            Stop stop,
+            Wakes wakes,
+            Instruments instruments,
+            VersionSupport versions,
+            boolean shortcuts,
+            @Nullable HostBudget hostBudget) {
         NodeState state = new NodeState(versions, config.snapshots());
-        MemberBudget budget =
-                new MemberBudget(clock instanceof PartScheduler shared ? shared.budget() : null);
+        MemberBudget budget = new MemberBudget(hostBudget);
         long turnNanos =
                 budget.isShared() ? Math.min(config.tick(), SHARED_TURN_NANOS) : config.tick();
         this.config = config;

@@ -7,6 +7,7 @@ import io.jangada.node.internal.log.RaftEventLogger;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.queue.RequestWatchdog;
 import io.jangada.node.internal.thread.HandOver;
+import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.node.internal.thread.PartRunner;
 import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.internal.thread.WakeSignal;
@@ -90,6 +91,10 @@ public final class Node<R> implements AutoCloseable {
     private static final String HAND_OVER_FAILURE =
             "leadership transfer before shutdown %s; the remaining members will elect a leader";
 
+    static {
+        NodeAccess.install(new InternalFactories());
+    }
+
     private final Config config;
     private final Member<R> member;
     private final CommandValidator commands;
@@ -112,7 +117,7 @@ public final class Node<R> implements AutoCloseable {
             Opening.Recovered storage,
             StateMachine<R> machine,
             Transport transport,
-            Clock clock,
+            PartScheduler scheduler,
             Stop stop,
             Function<ServerId, String> names,
             VersionSupport versions) {
@@ -124,7 +129,6 @@ public final class Node<R> implements AutoCloseable {
                                 typed.commandCodec(), "commandCodec() returned null")
                         : null;
         WakeSignal logSignal = new WakeSignal();
-        PartScheduler scheduler = clock instanceof PartScheduler given ? given : clock::now;
         this.logger = scheduler.logger(LOG);
         this.log = new AsyncLogger(logger::log, logSignal);
         RaftEventLogger events = new RaftEventLogger(config.self(), new MemberNames(names), log);
@@ -142,12 +146,13 @@ public final class Node<R> implements AutoCloseable {
                         storage,
                         machine,
                         transport,
-                        clock,
+                        scheduler,
                         Chance.system(),
                         stop,
                         new Member.Wakes(driver, apply, snapshot, wakeDisk),
                         new Member.Instruments(Probes.NONE, events),
-                        versions);
+                        versions,
+                        scheduler.budget());
         this.commands = new CommandValidator(commandCodec, member);
         member.context.log().setWriter(log);
         member.context.log().setNaming(scheduler::logger);
@@ -181,7 +186,7 @@ public final class Node<R> implements AutoCloseable {
         WakeSignal watchdogSignal = new WakeSignal();
         this.watchdog =
                 new RequestWatchdog(
-                        clock,
+                        scheduler,
                         config.requestTimeout(),
                         member.context.proposals(),
                         member.context.reads(),
@@ -360,8 +365,20 @@ public final class Node<R> implements AutoCloseable {
             Stop stop,
             Function<ServerId, String> names,
             VersionSupport versions) {
+        return startOn(config, storage, machine, transport, clock::now, stop, names, versions);
+    }
+
+    static <R> Node<R> startOn(
+            Config config,
+            Opening.Recovered storage,
+            StateMachine<R> machine,
+            Transport transport,
+            PartScheduler scheduler,
+            Stop stop,
+            Function<ServerId, String> names,
+            VersionSupport versions) {
         Node<R> node =
-                new Node<>(config, storage, machine, transport, clock, stop, names, versions);
+                new Node<>(config, storage, machine, transport, scheduler, stop, names, versions);
         try {
             transport.start(node.member.receiver());
         } catch (RuntimeException failure) {

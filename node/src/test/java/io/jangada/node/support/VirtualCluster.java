@@ -12,7 +12,7 @@ import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.budget.HostBudget;
-import io.jangada.node.internal.thread.PartScheduler;
+import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.session.ResultCodec;
@@ -105,32 +105,23 @@ public final class VirtualCluster {
             counter.codec = codec;
             disk.reopen(() -> now);
             Opening.Recovered storage = recover(disk, id, machine);
-            Clock clock =
-                    new PartScheduler() {
-                        @Override
-                        public long now() {
-                            return readClock(id);
-                        }
-
-                        @Override
-                        public @Nullable HostBudget budget() {
-                            return budgets.get(id);
-                        }
-                    };
+            Clock clock = () -> readClock(id);
             this.guard = guarded ? openGuard(storage) : null;
             this.member =
-                    new Member<>(
-                            config(id),
-                            storage,
-                            durable ? machine : counter,
-                            new VirtualTransport(id, reportedConfigurations, leader, guard),
-                            clock,
-                            new SeededRandomSource(),
-                            new CollectingStop(fatal, removed),
-                            new Member.Wakes(driver::wake, () -> {}, () -> {}, _ -> {}),
-                            Member.Instruments.NONE,
-                            versions.getOrDefault(id, VersionSupport.DEFAULT),
-                            !older.contains(id));
+                    NodeAccess.get()
+                            .newBareMember(
+                                    config(id),
+                                    storage,
+                                    durable ? machine : counter,
+                                    new VirtualTransport(id, reportedConfigurations, leader, guard),
+                                    clock,
+                                    new SeededRandomSource(),
+                                    new CollectingStop(fatal, removed),
+                                    new Member.Wakes(driver::wake, () -> {}, () -> {}, _ -> {}),
+                                    Member.Instruments.NONE,
+                                    versions.getOrDefault(id, VersionSupport.DEFAULT),
+                                    !older.contains(id),
+                                    budgets.get(id));
             if (!versions.isEmpty()) {
                 running.values().forEach(this::exchangeVersions);
             }

@@ -9,6 +9,7 @@ import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.thread.HandOver;
+import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Members;
@@ -205,15 +206,16 @@ public final class Host<E extends Exception> implements Closeable {
         electionTimeoutNanos = config.core().electionTimeoutMin();
         try {
             Node<R> started =
-                    Node.start(
-                            config,
-                            storage(),
-                            machine,
-                            peers,
-                            environment.clock(),
-                            stop,
-                            names,
-                            versions);
+                    NodeAccess.get()
+                            .start(
+                                    config,
+                                    storage(),
+                                    machine,
+                                    peers,
+                                    environment.clock(),
+                                    stop,
+                                    names,
+                                    versions);
             node = started;
             storage = null;
             return started;

@@ -1,13 +1,11 @@
 package io.jangada.sim.internal.cluster;
 
-import io.jangada.node.Clock;
 import io.jangada.node.Part;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.budget.TimerLoad;
 import io.jangada.node.internal.sharedlog.LostWrites;
 import io.jangada.node.internal.sharedlog.SharedLog;
-import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Opening;
@@ -44,14 +42,6 @@ final class SharedMachine {
         REPLICA_ERROR,
         REPLICA_RESTART,
         DAMAGE
-    }
-
-    /** A member takes its host's budget from its clock. */
-    private record HostClock(Clock time, HostBudget budget) implements PartScheduler {
-        @Override
-        public long now() {
-            return time.now();
-        }
     }
 
     private final SimWorld<?> world;
@@ -99,8 +89,8 @@ final class SharedMachine {
         return budget.timers;
     }
 
-    Clock withBudget(Clock time) {
-        return new HostClock(time, budget);
+    HostBudget budget() {
+        return budget;
     }
 
     /** Slows the members' timers as a busy host does, or returns them to their full pace. */

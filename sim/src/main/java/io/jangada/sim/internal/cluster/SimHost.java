@@ -13,6 +13,8 @@ import io.jangada.node.StateMachine;
 import io.jangada.node.Stop;
 import io.jangada.node.Transport;
 import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Lane;
@@ -377,9 +379,7 @@ public final class SimHost<R> {
         Transport transport =
                 new SimTransport(world.handshakes().start(id, storage.identity().incarnation()));
         Clock time = () -> clock.read(world.now());
-        if (shared != null) {
-            time = shared.withBudget(time);
-        }
+        HostBudget budget = shared == null ? null : shared.budget();
         Stop stop = new StopHandler();
         Member.Wakes wakes =
                 new Member.Wakes(
@@ -389,29 +389,33 @@ public final class SimHost<R> {
                         lane -> wake(FIRST_LANE + LANES.indexOf(lane)));
         Member.Instruments instruments = WitnessObserver.instruments(world, this);
         return isShipped()
-                ? Member.assemble(
-                        config,
-                        storage,
-                        watched,
-                        transport,
-                        time,
-                        memberRandom,
-                        stop,
-                        wakes,
-                        instruments,
-                        release.support())
-                : new Member<>(
-                        config,
-                        storage,
-                        watched,
-                        transport,
-                        time,
-                        memberRandom,
-                        stop,
-                        wakes,
-                        instruments,
-                        release.support(),
-                        takesShortcuts && release != Release.OLD);
+                ? NodeAccess.get()
+                        .assemble(
+                                config,
+                                storage,
+                                watched,
+                                transport,
+                                time,
+                                memberRandom,
+                                stop,
+                                wakes,
+                                instruments,
+                                release.support(),
+                                budget)
+                : NodeAccess.get()
+                        .newBareMember(
+                                config,
+                                storage,
+                                watched,
+                                transport,
+                                time,
+                                memberRandom,
+                                stop,
+                                wakes,
+                                instruments,
+                                release.support(),
+                                takesShortcuts && release != Release.OLD,
+                                budget);
     }
 
     public boolean isShipped() {

@@ -1,0 +1,83 @@
+package io.jangada.node;
+
+import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.thread.NodeAccess;
+import io.jangada.node.internal.thread.PartScheduler;
+import io.jangada.node.storage.Opening;
+import io.jangada.raft.ServerId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Function;
+
+/** Opens the factories that take internal types to {@link NodeAccess}. */
+final class InternalFactories extends NodeAccess {
+    @Override
+    public <R> Node<R> start(
+            Config config,
+            Opening.Recovered storage,
+            StateMachine<R> machine,
+            Transport transport,
+            PartScheduler scheduler,
+            Stop stop,
+            Function<ServerId, String> names,
+            VersionSupport versions) {
+        return Node.startOn(config, storage, machine, transport, scheduler, stop, names, versions);
+    }
+
+    @Override
+    public <R> Member<R> assemble(
+            Config config,
+            Opening.Recovered storage,
+            StateMachine<R> machine,
+            Transport transport,
+            Clock clock,
+            Chance chance,
+            Stop stop,
+            Member.Wakes wakes,
+            Member.Instruments instruments,
+            VersionSupport versions,
+            @Nullable HostBudget budget) {
+        return Member.assemble(
+                config,
+                storage,
+                machine,
+                transport,
+                clock,
+                chance,
+                stop,
+                wakes,
+                instruments,
+                versions,
+                budget);
+    }
+
+    @Override
+    public <R> Member<R> newBareMember(
+            Config config,
+            Opening.Recovered storage,
+            StateMachine<R> machine,
+            Transport transport,
+            Clock clock,
+            Chance chance,
+            Stop stop,
+            Member.Wakes wakes,
+            Member.Instruments instruments,
+            VersionSupport versions,
+            boolean shortcuts,
+            @Nullable HostBudget budget) {
+        return new Member<>(
+                config,
+                storage,
+                machine,
+                transport,
+                clock,
+                chance,
+                stop,
+                wakes,
+                instruments,
+                versions,
+                shortcuts,
+                budget);
+    }
+}

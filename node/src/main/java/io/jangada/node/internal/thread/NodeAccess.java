@@ -1,0 +1,85 @@
+package io.jangada.node.internal.thread;
+
+import io.jangada.node.Chance;
+import io.jangada.node.Clock;
+import io.jangada.node.Config;
+import io.jangada.node.Member;
+import io.jangada.node.Node;
+import io.jangada.node.StateMachine;
+import io.jangada.node.Stop;
+import io.jangada.node.Transport;
+import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.storage.Opening;
+import io.jangada.raft.ServerId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.invoke.MethodHandles;
+import java.util.Objects;
+import java.util.function.Function;
+
+/**
+ * Lets a host pass its scheduler to a {@link Node}, and its budget to a {@link Member}. Their
+ * public factories cannot take these internal types, so {@code Node} installs the implementation
+ * when it is initialized, as the classes behind the JDK's {@code SharedSecrets} do.
+ */
+public abstract class NodeAccess {
+    private static volatile @Nullable NodeAccess installed;
+
+    protected NodeAccess() {}
+
+    /** Only {@code Node} calls this. */
+    public static void install(NodeAccess access) {
+        installed = access;
+    }
+
+    public static NodeAccess get() {
+        try {
+            MethodHandles.lookup().ensureInitialized(Node.class);
+        } catch (IllegalAccessException impossible) {
+            throw new AssertionError(impossible);
+        }
+        return Objects.requireNonNull(installed);
+    }
+
+    /** Like {@link Node#start}, for a member that runs on {@code scheduler}. */
+    public abstract <R> Node<R> start(
+            Config config,
+            Opening.Recovered storage,
+            StateMachine<R> machine,
+            Transport transport,
+            PartScheduler scheduler,
+            Stop stop,
+            Function<ServerId, String> names,
+            VersionSupport versions);
+
+    /** Like {@link Member#assemble}, for a member that charges {@code budget}, if there is one. */
+    public abstract <R> Member<R> assemble(
+            Config config,
+            Opening.Recovered storage,
+            StateMachine<R> machine,
+            Transport transport,
+            Clock clock,
+            Chance chance,
+            Stop stop,
+            Member.Wakes wakes,
+            Member.Instruments instruments,
+            VersionSupport versions,
+            @Nullable HostBudget budget);
+
+    /** Like the constructor of {@link Member}, for one that charges {@code budget}. */
+    public abstract <R> Member<R> newBareMember(
+            Config config,
+            Opening.Recovered storage,
+            StateMachine<R> machine,
+            Transport transport,
+            Clock clock,
+            Chance chance,
+            Stop stop,
+            Member.Wakes wakes,
+            Member.Instruments instruments,
+            VersionSupport versions,
+            boolean shortcuts,
+            @Nullable HostBudget budget);
+}
