@@ -50,7 +50,7 @@ abstract sealed class Download permits SnapshotDownload, ImportDownload {
     /** Called when the download is dropped before it is done. */
     void cancel() {}
 
-    abstract SnapshotWorker.DownloadProgress progress();
+    abstract DownloadProgress progress();
 
     /**
      * Does the next piece of work.

@@ -70,10 +70,10 @@ final class ImportDownload extends Download {
     }
 
     @Override
-    SnapshotWorker.DownloadProgress progress() {
+    DownloadProgress progress() {
         return manifest == null
-                ? SnapshotWorker.DownloadProgress.NONE
-                : new SnapshotWorker.DownloadProgress(passedBytes, manifest.bytes());
+                ? DownloadProgress.NONE
+                : new DownloadProgress(passedBytes, manifest.bytes());
     }
 
     @Override

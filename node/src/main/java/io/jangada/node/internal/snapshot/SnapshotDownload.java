@@ -47,11 +47,11 @@ final class SnapshotDownload extends Download {
     }
 
     @Override
-    SnapshotWorker.DownloadProgress progress() {
+    DownloadProgress progress() {
         Manifest wanted = manifest;
         return wanted == null || phase != DownloadPhase.FETCHING_CHUNKS
-                ? SnapshotWorker.DownloadProgress.NONE
-                : new SnapshotWorker.DownloadProgress(files.received(), wanted.bytes());
+                ? DownloadProgress.NONE
+                : new DownloadProgress(files.received(), wanted.bytes());
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.internal.apply.SnapshotGuard;
 import io.jangada.node.internal.budget.IdlePolicy;
 import io.jangada.node.internal.budget.MemberBudget;
-import io.jangada.node.internal.budget.SharedRate;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.queue.SnapshotImport;
@@ -18,7 +17,6 @@ import io.jangada.node.storage.Snapshots.Outcome;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
-import io.jangada.raft.Sizes;
 import io.jangada.raft.Snapshot;
 
 import org.jspecify.annotations.Nullable;
@@ -27,10 +25,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Does all snapshot file I/O on the snapshot thread, about one chunk per turn. It writes this
- * member's snapshots, serves chunks to peers, downloads a snapshot that this member needs, streams
- * a snapshot to the applier, and scrubs the newest snapshot when idle. The driver submits the tasks
- * and receives the results in its inbox.
+ * Does all snapshot file I/O on the snapshot thread, about one chunk per turn. The driver submits
+ * the tasks and receives the results in its inbox. This class passes each task to the job that it
+ * belongs to, gives the jobs their turns, and deletes the snapshots that none of them needs.
  *
  * <p>One lock guards the task queue and is held only to add or remove a task.
  */
@@ -41,26 +38,8 @@ public final class SnapshotWorker implements Part {
      */
     private static final int DROPPABLE_TASKS_MAX = 16;
 
-    /** The time between two chunks that are read only to verify their checksums (R18). */
-    private static final long SCRUB_INTERVAL_NANOS = 1_000_000_000L;
-
-    /**
-     * The time per second that may be spent writing and fsyncing downloaded chunks. A download thus
-     * runs as fast as an idle disk allows, and backs off for longer on a disk that is busy.
-     */
-    private static final long DOWNLOAD_NANOS_PER_SECOND = 500_000_000L;
-
-    /**
-     * The time before a download that ran out of space is retried. Each attempt fills the disk for
-     * the WAL and for other programs.
-     */
-    private static final long DISK_FULL_BACKOFF_NANOS = 5_000_000_000L;
-
-    /** Nanoseconds after a peer's last request for a chunk until its download counts as ended. */
-    private static final long PEER_DOWNLOAD_TIMEOUT_NANOS = 10_000_000_000L;
-
     /** How often rate limits and request timeouts are checked during such work. */
-    private static final long ACTIVE_POLL_NANOS = 50_000_000L;
+    static final long ACTIVE_POLL_NANOS = 50_000_000L;
 
     private sealed interface Task {}
 
@@ -84,9 +63,7 @@ public final class SnapshotWorker implements Part {
 
     private final Snapshots files;
     private final SnapshotGuard guard;
-    private final SnapshotPolicy policy;
     private final Clock clock;
-    private final DriverInbox inbox;
     private final Runnable wake;
     private final ArrayDeque<Task> tasks = new ArrayDeque<>();
     private int droppableTasks;
@@ -95,58 +72,22 @@ public final class SnapshotWorker implements Part {
     private final @Nullable SnapshotExporter exporter;
 
     private final IdlePolicy idle;
-    private final SharedRate.Share hostWriteRate;
-    private final SharedRate.Share hostScrubRate;
-    private final RateLimiter writeLimiter;
-    private final RateLimiter downloadLimiter = new RateLimiter(DOWNLOAD_NANOS_PER_SECOND);
-    private @Nullable ActiveWrite activeWrite;
-    private @Nullable Download download;
+    private final SnapshotWriter writer;
+    private final SnapshotDownloader downloader;
+    private final RestoreFeeder restores;
+    private final ChunkReader reader;
+    private final ChunkServer server;
+    private final SnapshotScrubber scrubber;
 
-    /** Null unless the state machine was empty at the start, and can import a snapshot. */
-    private @Nullable SnapshotImport snapshotImport;
-
-    /** The snapshot that is being streamed to the applier. */
-    private @Nullable SnapshotChunkQueue activeRestore;
-
-    private int nextRestoredChunk;
-
-    /**
-     * Restores that wait for the previous one to finish, because the state machine takes them in
-     * order.
-     */
-    private final ArrayDeque<SnapshotChunkQueue> queuedRestores = new ArrayDeque<>();
-
-    /** When a download last ran out of space. The flag is cleared when a download succeeds. */
-    private long diskFullAtNanos;
-
-    private boolean diskFull;
-    private int scrubbedChunk;
-    private long scrubbedAtNanos;
-    private long servedAtNanos;
-
-    /** This and the next three fields are written by the snapshot thread and read by any thread. */
-    private volatile long corruptSnapshots;
-
-    private volatile DownloadProgress downloadProgress = DownloadProgress.NONE;
+    // The snapshot thread writes the next three fields, and any thread reads them.
     private volatile boolean busy;
     private volatile long newestBytes;
 
     /** The index of the newest snapshot if it is a full one, and otherwise 0. */
     private volatile long newestFullIndex;
 
-    /** The writes that ended without a snapshot, and those of them that ran out of space. */
-    private volatile long discardedWrites;
-
-    private volatile long diskFullWrites;
-    private volatile long diskFullDownloads;
-
     /** Written by the driver. */
     private volatile boolean spaceLow;
-
-    /** The bytes downloaded so far, and the size of the snapshot. */
-    public record DownloadProgress(long bytes, long totalBytes) {
-        static final DownloadProgress NONE = new DownloadProgress(0, 0);
-    }
 
     public SnapshotWorker(
             Snapshots files,
@@ -158,31 +99,28 @@ public final class SnapshotWorker implements Part {
             @Nullable SnapshotExporter exporter,
             MemberBudget budget) {
         this.idle = budget.idle;
-        this.hostWriteRate = budget.newSnapshotShare();
-        this.hostScrubRate = budget.newScrubShare();
         this.exporter = exporter;
         this.files = files;
         this.guard = guard;
-        this.policy = policy;
         this.clock = clock;
-        this.inbox = inbox;
         this.wake = wake;
-        this.writeLimiter = new RateLimiter(policy.bytesPerSecond());
-        this.scrubbedAtNanos = clock.now();
-        this.servedAtNanos = scrubbedAtNanos - PEER_DOWNLOAD_TIMEOUT_NANOS;
-    }
-
-    /** A snapshot of this member that is being written to disk. */
-    private static final class ActiveWrite {
-        final Snapshot snapshot;
-        final Image image;
-        boolean fullyRead;
-        long bytes;
-
-        ActiveWrite(Snapshot snapshot, Image image) {
-            this.snapshot = snapshot;
-            this.image = image;
-        }
+        long now = clock.now();
+        this.writer =
+                new SnapshotWriter(
+                        files,
+                        budget.newSnapshotShare(),
+                        policy.bytesPerSecond(),
+                        index -> {
+                            publishNewest();
+                            inbox.report(new DriverInbox.SnapshotWritten(index));
+                        });
+        this.downloader =
+                new SnapshotDownloader(files, policy, clock, inbox, writer, exporter != null);
+        this.restores = new RestoreFeeder(files, inbox);
+        this.reader = new ChunkReader(files, inbox);
+        this.server = new ChunkServer(files, reader, exporter, clock, inbox, now);
+        this.scrubber =
+                new SnapshotScrubber(files, reader, idle, budget.newScrubShare(), clock, now);
     }
 
     /** Converts a manifest to the Raft core's description of a snapshot. */
@@ -192,7 +130,7 @@ public final class SnapshotWorker implements Part {
 
     /** Call this before the first turn. */
     public void allowImport(SnapshotImport shared) {
-        snapshotImport = shared;
+        downloader.allowImport(shared);
     }
 
     // The driver calls the following methods.
@@ -261,17 +199,17 @@ public final class SnapshotWorker implements Part {
 
     /** The number of calls of {@link #write} that ended without a snapshot. */
     public long discardedWrites() {
-        return discardedWrites;
+        return writer.discardedWrites();
     }
 
     /** The number of calls of {@link #write} that ran out of space. */
     public long diskFullWrites() {
-        return diskFullWrites;
+        return writer.diskFullWrites();
     }
 
     /** The number of downloads that ran out of space. */
     public long diskFullDownloads() {
-        return diskFullDownloads;
+        return downloader.diskFullDownloads();
     }
 
     /** The size of the newest snapshot; 0 without one. */
@@ -300,7 +238,7 @@ public final class SnapshotWorker implements Part {
      * turn.
      */
     public void close() {
-        abortWrite();
+        writer.abort();
         if (exporter != null) {
             exporter.close();
         }
@@ -310,25 +248,6 @@ public final class SnapshotWorker implements Part {
             }
         }
         guard.closeReleased();
-    }
-
-    /**
-     * Abandons the write in progress, if any. Its source was already closed if it was read to the
-     * end.
-     */
-    private void abortWrite() {
-        if (activeWrite != null && !activeWrite.fullyRead) {
-            activeWrite.image.close();
-        }
-        if (activeWrite != null) {
-            countDiscardedWrite(false);
-        }
-        activeWrite = null;
-    }
-
-    private void countDiscardedWrite(boolean noSpace) {
-        diskFullWrites = diskFullWrites() + (noSpace ? 1 : 0);
-        discardedWrites = discardedWrites() + 1;
     }
 
     private synchronized @Nullable Task pollTask() {
@@ -349,42 +268,49 @@ public final class SnapshotWorker implements Part {
         Task task = pollTask();
         switch (task) {
             case WriteTask write -> startWrite(write);
-            case DownloadTask fetch -> startDownload(fetch, now);
-            case ChunkRequest(var from, var request) -> serveChunk(from, request);
+            case DownloadTask fetch ->
+                    downloader.start(
+                            fetch.leader, fetch.snapshot, fetch.others, fetch.importBytesMax, now);
+            case ChunkRequest(var from, var request) -> server.serve(from, request);
             case ChunkResponse(var from, var response, var payloads) ->
-                    storeChunk(from, response, payloads, now);
-            case RestoreTask(var chunks) -> queuedRestores.add(chunks);
+                    downloader.storeChunk(from, response, payloads, now);
+            case RestoreTask(var chunks) -> restores.add(chunks);
             case null -> {}
         }
-        if (activeRestore == null) {
-            activeRestore = queuedRestores.poll();
-            nextRestoredChunk = 0;
+        restores.prepareTurn();
+        boolean wrote = writer.turn(now);
+        boolean downloaded = downloader.turn(now);
+        boolean restored = restores.turn();
+        if (!writer.isActive() && !downloader.isActive() && !restores.isActive()) {
+            scrubber.scrub(now);
         }
-        pinSnapshotsInUse();
-        boolean wrote = activeWrite != null && continueWrite(activeWrite, now);
-        boolean downloaded = download != null && continueDownload(download, now);
-        downloadProgress = download == null ? DownloadProgress.NONE : download.progress();
-        boolean restored = activeRestore != null && continueRestore(activeRestore);
-        if (activeWrite == null && download == null && activeRestore == null) {
-            scrub(now);
-        }
-        busy = activeWrite != null || download != null;
+        busy = writer.isActive() || downloader.isActive();
         guard.closeReleased();
         publishNewest();
         return task != null || wrote || downloaded || restored || exported;
     }
 
+    private void startWrite(WriteTask write) {
+        boolean isNew = files.isNewer(write.snapshot.lastIncludedIndex(), write.checkpoint);
+        downloader.cancelIfSupersededBy(write.snapshot);
+        if (writer.isActive() || downloader.isActive() || !isNew) {
+            writer.discard(write.image);
+        } else {
+            writer.start(write.snapshot, write.members, write.image, write.checkpoint);
+        }
+    }
+
     @Override
     public long patience(long usualNanos) {
         boolean active =
-                download != null
-                        || activeRestore != null
+                downloader.isActive()
+                        || restores.isActive()
                         || (exporter != null && exporter.isPreparing());
         if (active) {
             return Math.min(usualNanos, ACTIVE_POLL_NANOS);
         }
-        if (activeWrite != null) {
-            long waitNanos = hostWriteRate.waitNanos(clock.now());
+        if (writer.isActive()) {
+            long waitNanos = writer.waitNanos(clock.now());
             return Math.min(usualNanos, Math.max(ACTIVE_POLL_NANOS, waitNanos));
         }
         long pollNanos = spaceLow ? idle.lowSpacePollNanos() : Long.MAX_VALUE;
@@ -394,29 +320,15 @@ public final class SnapshotWorker implements Part {
     /** An older snapshot may have to be deleted once no peer downloads it. */
     private long idleNanos() {
         long now = clock.now();
-        boolean served = now - servedAtNanos < 2 * PEER_DOWNLOAD_TIMEOUT_NANOS;
-        long scrubNanos = Math.max(nanosUntilScrub(), hostScrubRate.waitNanos(now));
+        boolean served = server.idleNanos(now) < 2 * ChunkServer.PEER_DOWNLOAD_TIMEOUT_NANOS;
+        long scrubNanos = scrubber.waitNanos(now);
         return served && isDeletionUrgent()
-                ? Math.min(SCRUB_INTERVAL_NANOS, scrubNanos)
+                ? Math.min(SnapshotScrubber.SCRUB_INTERVAL_NANOS, scrubNanos)
                 : scrubNanos;
     }
 
     private boolean isDeletionUrgent() {
         return spaceLow || files.hasFullSnapshotBeforeCheckpoint();
-    }
-
-    private long scrubIntervalNanos() {
-        return scrubbedChunk == 0 ? idle.scrubPauseNanos() : SCRUB_INTERVAL_NANOS;
-    }
-
-    /** The turn that scrubs also finds out whether an older snapshot has to be deleted. */
-    private long nanosUntilScrub() {
-        Manifest newest = files.newest();
-        if (newest == null) {
-            return Long.MAX_VALUE;
-        }
-        long elapsedNanos = newest.chunks() == 0 ? 0 : clock.now() - scrubbedAtNanos;
-        return Math.max(ACTIVE_POLL_NANOS, scrubIntervalNanos() - elapsedNanos);
     }
 
     private void publishNewest() {
@@ -431,287 +343,17 @@ public final class SnapshotWorker implements Part {
      */
     private boolean deleteSuperseded(long now) {
         boolean inUse =
-                activeRestore != null
-                        || !queuedRestores.isEmpty()
-                        || now - servedAtNanos < PEER_DOWNLOAD_TIMEOUT_NANOS;
+                restores.isActiveOrQueued()
+                        || server.idleNanos(now) < ChunkServer.PEER_DOWNLOAD_TIMEOUT_NANOS;
         return isDeletionUrgent() && !inUse && files.deleteSuperseded() == Outcome.MORE;
     }
 
-    private void startWrite(WriteTask write) {
-        boolean isNew = files.isNewer(write.snapshot.lastIncludedIndex(), write.checkpoint);
-        if (download != null && download.isSupersededBy(write.snapshot)) {
-            cancelDownload();
-        }
-        if (activeWrite != null || download != null || !isNew) {
-            write.image.close();
-            countDiscardedWrite(false);
-            return;
-        }
-        Snapshot snapshot = write.snapshot;
-        long index = snapshot.lastIncludedIndex();
-        long term = snapshot.lastIncludedTerm();
-        Outcome begun =
-                write.checkpoint
-                        ? files.beginCheckpoint(index, term, write.members)
-                        : files.begin(index, term, write.members);
-        if (begun == Outcome.DONE) {
-            activeWrite = new ActiveWrite(snapshot, write.image);
-        } else {
-            write.image.close();
-            countDiscardedWrite(begun == Outcome.NO_SPACE);
-        }
-    }
-
-    private boolean continueWrite(ActiveWrite write, long now) {
-        if (!writeLimiter.refillAndCheck(now) || !hostWriteRate.tryAcquire(now)) {
-            return false;
-        }
-        if (write.fullyRead) {
-            // The verification pass is rate-limited like the write.
-            writeLimiter.consume(files.chunkBytes());
-            hostWriteRate.consume(Math.min(write.bytes, files.chunkBytes()));
-            Outcome verified = files.turn();
-            switch (verified) {
-                case MORE -> {}
-                case DONE -> {
-                    activeWrite = null;
-                    publishNewest();
-                    inbox.report(
-                            new DriverInbox.SnapshotWritten(write.snapshot.lastIncludedIndex()));
-                }
-                case NO_SPACE, BAD, FAILED -> {
-                    activeWrite = null;
-                    countDiscardedWrite(verified == Outcome.NO_SPACE);
-                }
-            }
-            return true;
-        }
-        Bytes chunk;
-        try {
-            chunk = write.image.next();
-        } catch (SnapshotGuard.FailedException reported) {
-            files.abort();
-            abortWrite();
-            return true;
-        }
-        Outcome outcome = chunk == null ? files.finish() : files.add(chunk);
-        if (chunk != null) {
-            writeLimiter.consume(chunk.size());
-            hostWriteRate.consumePiece(chunk.size());
-            write.bytes += chunk.size();
-        }
-        if (chunk == null || outcome != Outcome.DONE) {
-            write.image.close();
-            write.fullyRead = true;
-        }
-        if (outcome != Outcome.DONE && outcome != Outcome.MORE) {
-            activeWrite = null;
-            countDiscardedWrite(outcome == Outcome.NO_SPACE);
-        }
-        return true;
-    }
-
-    private void startDownload(DownloadTask fetch, long now) {
-        if (download != null && download.isCommitting()) {
-            return;
-        }
-        Snapshot wanted = fetch.snapshot;
-        if (files.manifest(wanted.lastIncludedIndex(), wanted.lastIncludedTerm()) != null) {
-            inbox.report(new DriverInbox.SnapshotDownloaded(wanted));
-            return;
-        }
-        if (download != null
-                && download.scheduler.isFor(
-                        wanted.lastIncludedIndex(), wanted.lastIncludedTerm())) {
-            download.scheduler.onOffered(fetch.leader);
-            return;
-        }
-        if (download != null && !download.isStuck(now)) {
-            return;
-        }
-        Manifest newest = files.newest();
-        if (newest != null && newest.index() >= wanted.lastIncludedIndex()) {
-            // This snapshot arrived earlier, when the core could not accept it.
-            inbox.report(new DriverInbox.SnapshotDownloaded(toSnapshot(newest)));
-            return;
-        }
-        if (diskFull && now - diskFullAtNanos < DISK_FULL_BACKOFF_NANOS) {
-            return;
-        }
-        abortWrite();
-        var scheduler =
-                new ChunkScheduler(
-                        wanted, fetch.leader, fetch.others, policy.fetchTimeout(), inbox, now);
-        cancelDownload();
-        if (snapshotImport != null
-                && snapshotImport.stage() == SnapshotImport.Stage.UNUSED
-                && fetch.importBytesMax > 0
-                && newest == null) {
-            download = new ImportDownload(files, scheduler, snapshotImport, fetch.importBytesMax);
-        } else {
-            download = new SnapshotDownload(files, scheduler, exporter != null);
-        }
-    }
-
-    private void cancelDownload() {
-        if (download != null) {
-            download.cancel();
-            download = null;
-        }
-    }
-
-    private boolean continueDownload(Download current, long now) {
-        // A durable state may be so large that the follower must not fall further behind.
-        boolean mayRequest = downloadLimiter.refillAndCheck(now) || exporter != null;
-        Download.DownloadState state = current.advance(now, mayRequest);
-        switch (state) {
-            case BUSY, WAITING -> {}
-            case DONE -> {
-                download = null;
-                diskFull = false;
-                if (current instanceof ImportDownload) {
-                    inbox.report(new DriverInbox.SnapshotImported(current.scheduler.snapshot));
-                }
-                inbox.report(new DriverInbox.SnapshotDownloaded(current.scheduler.snapshot));
-            }
-            case ABORTED -> cancelDownload();
-            case DISK_FULL -> {
-                cancelDownload();
-                diskFull = true;
-                diskFullDownloads = diskFullDownloads() + 1;
-                diskFullAtNanos = now;
-            }
-        }
-        return state == Download.DownloadState.BUSY;
-    }
-
-    private void storeChunk(
-            ServerId from, Message.SnapshotChunk response, List<Payload> payloads, long now) {
-        if (download != null
-                && download.scheduler.isFor(
-                        response.lastIncludedIndex(), response.lastIncludedTerm())) {
-            download.onResponse(from, response.offset(), payloads);
-            downloadLimiter.consume(clock.now() - now);
-        }
-    }
-
-    /** Responds at once, without a rate limit: the requester bounds the chunks in flight. */
-    private void serveChunk(ServerId from, Message.FetchSnapshot request) {
-        Bytes found = exporter == null ? null : exporter.find(request);
-        if (found == null) {
-            servedAtNanos = clock.now();
-            found = find(request);
-        }
-        List<Payload> payloads =
-                found == null ? List.of() : List.of(new Payload(Payload.Kind.COMMAND, found));
-        inbox.report(
-                new DriverInbox.SendRequested(
-                        from,
-                        new Message.SnapshotChunk(
-                                request.lastIncludedTerm(),
-                                request.lastIncludedIndex(),
-                                request.lastIncludedTerm(),
-                                request.offset(),
-                                found == null ? Sizes.NONE : Sizes.of(found.size())),
-                        payloads));
-    }
-
-    private @Nullable Bytes find(Message.FetchSnapshot request) {
-        long index = request.lastIncludedIndex();
-        long term = request.lastIncludedTerm();
-        Manifest manifest = files.manifest(index, term);
-        if (manifest == null || files.isCheckpoint(manifest)) {
-            return null;
-        }
-        if (request.offset() == ChunkScheduler.MANIFEST_OFFSET) {
-            return manifest.encode();
-        }
-        int number = (int) (request.offset() / manifest.chunkBytes());
-        return readChunk(index, term, number);
-    }
-
-    /**
-     * Reads a chunk to serve or scrub it, and reports corruption now, because a later restart may
-     * have no other snapshot.
-     */
-    private @Nullable Bytes readChunk(long index, long term, int number) {
-        return switch (files.chunk(index, term, number)) {
-            case Snapshots.Chunk.Contents(var bytes) -> bytes;
-            case Snapshots.Chunk.Damaged(var where) -> {
-                corruptSnapshots = corruptSnapshots() + 1;
-                inbox.report(new DriverInbox.SnapshotCorrupt(where));
-                yield null;
-            }
-            case Snapshots.Chunk.Gone() -> null;
-        };
-    }
-
-    /**
-     * Verifies one chunk of the newest snapshot, so that corruption is found while it can still be
-     * repaired.
-     */
-    private void scrub(long now) {
-        Manifest newest = files.newest();
-        if (newest != null
-                && newest.chunks() > 0
-                && now - scrubbedAtNanos >= scrubIntervalNanos()
-                && hostScrubRate.tryAcquire(now)) {
-            scrubbedAtNanos = now;
-            scrubbedChunk = (scrubbedChunk + 1) % newest.chunks();
-            readChunk(newest.index(), newest.term(), scrubbedChunk);
-            hostScrubRate.consume(newest.chunkSize(scrubbedChunk));
-        }
-    }
-
     public DownloadProgress downloadProgress() {
-        return downloadProgress;
+        return downloader.progress();
     }
 
     /** The number of snapshots in which a corrupt chunk was found. */
     public long corruptSnapshots() {
-        return corruptSnapshots;
-    }
-
-    /**
-     * Protects the snapshots that are being restored, or wait for it, from deletion, however long
-     * that takes.
-     */
-    private void pinSnapshotsInUse() {
-        if (activeRestore != null) {
-            files.keep(activeRestore.index());
-        }
-        for (SnapshotChunkQueue chunks : queuedRestores) {
-            files.keep(chunks.index());
-        }
-    }
-
-    private boolean continueRestore(SnapshotChunkQueue chunks) {
-        if (!chunks.hasRoom()) {
-            return false;
-        }
-        long index = chunks.index();
-        long term = chunks.snapshot().lastIncludedTerm();
-        Manifest manifest = files.manifest(index, term);
-        if (chunks.isRestSkipped()
-                || (manifest != null && nextRestoredChunk == manifest.chunks())) {
-            chunks.end();
-            activeRestore = null;
-            return true;
-        }
-        switch (files.chunk(index, term, nextRestoredChunk)) {
-            case Snapshots.Chunk.Contents(var bytes) -> {
-                nextRestoredChunk++;
-                chunks.put(bytes);
-            }
-            case Snapshots.Chunk.Damaged(var where) -> fail(where);
-            case Snapshots.Chunk.Gone() ->
-                    fail("the snapshot at index " + index + " no longer exists");
-        }
-        return true;
-    }
-
-    private void fail(String what) {
-        activeRestore = null;
-        inbox.report(new DriverInbox.FatalError("restoring a snapshot failed: " + what, null));
+        return reader.corruptSnapshots();
     }
 }

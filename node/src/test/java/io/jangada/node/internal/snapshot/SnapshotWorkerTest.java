@@ -331,8 +331,7 @@ final class SnapshotWorkerTest {
         }
 
         assertThat(seen).startsWith(0L, 4L << 10, 8L << 10, 12L << 10).isNotEmpty();
-        assertThat(downloader.worker.downloadProgress())
-                .isEqualTo(SnapshotWorker.DownloadProgress.NONE);
+        assertThat(downloader.worker.downloadProgress()).isEqualTo(DownloadProgress.NONE);
     }
 
     @Test
@@ -450,11 +449,7 @@ final class SnapshotWorkerTest {
         Snapshot wanted = writer.write(5);
         downloader.worker.download(S1, wanted, List.of(S1));
         boolean began = false;
-        while (!began
-                || !downloader
-                        .worker
-                        .downloadProgress()
-                        .equals(SnapshotWorker.DownloadProgress.NONE)) {
+        while (!began || !downloader.worker.downloadProgress().equals(DownloadProgress.NONE)) {
             downloader.turn();
             for (DriverInbox.SendRequested request : downloader.sent()) {
                 Message.SnapshotChunk response =
