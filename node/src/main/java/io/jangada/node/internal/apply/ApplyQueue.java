@@ -1,0 +1,103 @@
+package io.jangada.node.internal.apply;
+
+import io.jangada.node.DurableStateMachine.Position;
+import io.jangada.node.internal.queue.SnapshotChunkQueue;
+import io.jangada.node.storage.Payload;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+
+/** The work that the driver has queued for the apply thread, which takes it in order. */
+final class ApplyQueue {
+    /** An item of the work queue. Items are processed in order. */
+    sealed interface Work {}
+
+    record Rebase(Checkpointer checkpointer, Position position) implements Work {}
+
+    /** {@code bytesBefore} is the value of {@link #queuedBytes} when it was queued. */
+    record Restore(SnapshotChunkQueue chunks, long bytesBefore) implements Work {}
+
+    /** {@code terms} gives the term at an index, but only for a durable state machine. */
+    record EntryBatch(long first, List<Payload> payloads, LongUnaryOperator terms)
+            implements Work {}
+
+    /** Guarded by this. */
+    private final List<Work> incoming = new ArrayList<>();
+
+    /** Owned by the apply thread. */
+    private final ArrayDeque<Work> admitted = new ArrayDeque<>();
+
+    /** The payload bytes ever queued. Owned by the driver. */
+    private long queuedBytes;
+
+    /** Those of them that were reported as done. Owned by the apply thread. */
+    private long reportedBytes;
+
+    // The driver calls the following methods.
+
+    void addEntries(EntryBatch batch) {
+        for (Payload payload : batch.payloads()) {
+            queuedBytes += payload.size();
+        }
+        add(batch);
+    }
+
+    void addRestore(SnapshotChunkQueue chunks) {
+        add(new Restore(chunks, queuedBytes));
+    }
+
+    synchronized void add(Work work) {
+        incoming.add(work);
+    }
+
+    // The apply thread calls the following methods.
+
+    /** Makes the work that was added so far visible to the methods below. */
+    synchronized void admit() {
+        admitted.addAll(incoming);
+        incoming.clear();
+    }
+
+    boolean isEmpty() {
+        return admitted.isEmpty();
+    }
+
+    @Nullable Work peek() {
+        return admitted.peek();
+    }
+
+    void remove() {
+        admitted.remove();
+    }
+
+    /** Puts the rest of a batch back. */
+    void addFirst(EntryBatch rest) {
+        admitted.addFirst(rest);
+    }
+
+    /** An entry that cannot be applied is passed only by a snapshot that contains it. */
+    boolean discardIfSuperseded() {
+        if (admitted.stream().noneMatch(Restore.class::isInstance)) {
+            return false;
+        }
+        while (admitted.peek() instanceof EntryBatch) {
+            admitted.remove();
+        }
+        return true;
+    }
+
+    void onApplied(long bytes) {
+        reportedBytes += bytes;
+    }
+
+    /** Returns the bytes of the entries before {@code restore} that were not yet reported. */
+    long onRestored(Restore restore) {
+        long skipped = restore.bytesBefore() - reportedBytes;
+        reportedBytes = restore.bytesBefore();
+        return skipped;
+    }
+}

@@ -1,0 +1,100 @@
+package io.jangada.node.internal.apply;
+
+import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.session.MissingCodecException;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far the apply thread has come, what it is doing, and why it has ended. Any thread may read
+ * the volatile fields.
+ */
+final class ApplyStatus {
+    /** What the apply thread is doing, for the message when the state machine throws. */
+    enum Activity {
+        APPLYING("applying index"),
+        PUBLISHING("publishing the entries up to index"),
+        LOADING("loading the snapshot at index"),
+        SNAPSHOTTING("taking a snapshot at index"),
+        MAINTAINING("background work after index");
+
+        private final String text;
+
+        Activity(String text) {
+            this.text = text;
+        }
+    }
+
+    private volatile long lastApplied;
+    private volatile boolean stopped;
+
+    /** True once the state machine has thrown. The driver is notified and stops the member. */
+    private volatile boolean failed;
+
+    private volatile @Nullable Throwable applyFailure;
+    private volatile long failedIndex;
+    private Activity activity = Activity.APPLYING;
+    private long activityIndex;
+
+    long lastApplied() {
+        return lastApplied;
+    }
+
+    /** Called when the state machine has published the state of {@code index}. */
+    void publish(long index) {
+        lastApplied = index;
+    }
+
+    boolean isStopped() {
+        return stopped;
+    }
+
+    void stop() {
+        stopped = true;
+    }
+
+    boolean hasFailed() {
+        return failed;
+    }
+
+    void setActivity(Activity next, long index) {
+        activity = next;
+        activityIndex = index;
+    }
+
+    boolean isLoading() {
+        return activity == Activity.LOADING;
+    }
+
+    /** Ends the apply thread's work, and returns the report for the driver. */
+    DriverInbox.FatalError fail(Throwable thrown) {
+        failed = true;
+        recordFailure(thrown);
+        String what = activity.text + " " + activityIndex + " failed: " + describe(thrown);
+        return new DriverInbox.FatalError(what, thrown);
+    }
+
+    void recordFailure(Throwable thrown) {
+        if (activity == Activity.APPLYING && !isLibraryRefusal(thrown)) {
+            failedIndex = activityIndex;
+            applyFailure = thrown;
+        }
+    }
+
+    long failedIndex(Throwable cause) {
+        return cause.equals(applyFailure) ? failedIndex : 0;
+    }
+
+    private static boolean isLibraryRefusal(Throwable thrown) {
+        return thrown instanceof UnsupportedVersionException
+                || thrown instanceof MissingCodecException
+                || thrown instanceof MachineMismatchException;
+    }
+
+    private static String describe(Throwable thrown) {
+        if (isLibraryRefusal(thrown)) {
+            return String.valueOf(thrown.getMessage());
+        }
+        return thrown instanceof OutOfMemoryError ? "out of memory" : thrown.toString();
+    }
+}
