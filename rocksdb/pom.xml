@@ -18,6 +18,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>kv</artifactId></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>node</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
   </dependencies>
 </project>

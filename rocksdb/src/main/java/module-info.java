@@ -2,6 +2,7 @@
 @SuppressWarnings("requires-automatic")
 module io.jangada.rocksdb {
     requires transitive io.jangada.kv;
+    requires io.jangada.node;
     requires rocksdbjni;
     requires static org.jspecify;
 

@@ -1,10 +1,18 @@
 package io.jangada.client;
 
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.channel.ConnectTimeoutException;
+import io.grpc.netty.shaded.io.netty.channel.unix.Errors;
+import io.jangada.client.internal.Endpoint;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.net.BindException;
+import java.net.ConnectException;
+import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,7 +24,8 @@ import javax.net.ssl.SSLException;
 
 /**
  * Explains a timeout or a failed connection by its cause and the next step, in place of the texts
- * of gRPC, Netty and the JDK. These libraries tell most causes apart only by their messages.
+ * of gRPC, Netty and the JDK. Their own messages are always English. The C library's, which they
+ * quote, are in the host's language, so those errors are told apart by their types.
  */
 final class ConnectionDiagnosis {
     private static final int CAUSES_MAX = 16;
@@ -43,7 +52,7 @@ final class ConnectionDiagnosis {
      *
      * @param sent whether the request was written to a connection
      */
-    static @Nullable String of(Status status, boolean sent) {
+    static @Nullable String of(Status status, boolean sent, String endpoint) {
         ConnectionDiagnosis diagnosis = new ConnectionDiagnosis(status);
         if (diagnosis.has(CertificateException.class)) {
             return diagnosis.serverCertificate();
@@ -51,7 +60,7 @@ final class ConnectionDiagnosis {
         if (diagnosis.has(SSLException.class)) {
             return diagnosis.handshake();
         }
-        String connection = diagnosis.connection(sent);
+        String connection = diagnosis.connection(sent, endpoint);
         if (connection != null || status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
             return connection;
         }
@@ -103,31 +112,35 @@ final class ConnectionDiagnosis {
                 + " certificate";
     }
 
-    private @Nullable String connection(boolean sent) {
+    private @Nullable String connection(boolean sent, String endpoint) {
         if (description.contains(EndpointResolver.NO_ADDRESS)) {
             return "the host name cannot be resolved; check its spelling and this host's DNS";
-        }
-        if (mentions("Connection refused")) {
-            return "Connection refused" + CHECK_ADDRESS;
-        }
-        if (mentions("No such file or directory")) {
-            return "the socket file does not exist" + CHECK_ADDRESS;
         }
         if (mentions("Unix domain path too long")) {
             return "the socket's path is too long; use a relative or shorter one";
         }
-        if (mentions("Permission denied")) {
+        Path socketFile = has(SocketException.class) && !sent ? socketFile(endpoint) : null;
+        if (socketFile != null && Files.notExists(socketFile)) {
+            return "the socket file does not exist" + CHECK_ADDRESS;
+        }
+        // The JDK reports EACCES as a BindException, and Netty's native transport by its number.
+        if ((socketFile != null && has(BindException.class)) || mentions("error(-13)")) {
             return "permission to connect is denied; check the socket file's mode or the firewall";
         }
-        if (mentions("connection timed out")) {
+        if (has(ConnectTimeoutException.class)) {
             return "the connection timed out" + CHECK_ADDRESS;
+        }
+        if (has(ConnectException.class)) {
+            return rootMessage().replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "")
+                    + CHECK_ADDRESS;
         }
         if (mentions("Http2Exception") && !sent) {
             return "the server does not speak gRPC at this address; check the port, and use an"
                     + " https:// endpoint if the server uses TLS";
         }
         if (description.startsWith("Network closed")
-                || mentions("ClosedChannelException", "Connection reset", "Broken pipe")) {
+                || mentions("ClosedChannelException", "Connection reset")
+                || isFailedReadOrWrite()) {
             return sent
                     ? "the connection was lost; check that the server is running"
                     : "the server closed the connection; use https:// and --cacert if it uses TLS,"
@@ -135,6 +148,23 @@ final class ConnectionDiagnosis {
                             + " client certificate";
         }
         return has(IOException.class) ? rootMessage() + CHECK_ADDRESS : null;
+    }
+
+    private static @Nullable Path socketFile(String endpoint) {
+        try {
+            String path = Endpoint.parse(endpoint).socketPath();
+            return path == null ? null : Path.of(path);
+        } catch (IllegalArgumentException notAPath) {
+            return null;
+        }
+    }
+
+    /** A failure to connect has a more specific type. */
+    private boolean isFailedReadOrWrite() {
+        return description.startsWith("io exception")
+                && !causes.isEmpty()
+                && (causes.getFirst().getClass() == IOException.class
+                        || causes.getFirst() instanceof Errors.NativeIoException);
     }
 
     private boolean has(Class<? extends Throwable> type) {

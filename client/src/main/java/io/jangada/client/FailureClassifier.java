@@ -117,7 +117,7 @@ final class FailureClassifier {
         String message =
                 text.startsWith(SERVER_ERROR_PREFIX)
                         ? text
-                        : endpoint + ": " + explain(status, text, failure);
+                        : endpoint + ": " + explain(status, text, failure, endpoint);
         if (outcome == Outcome.UNKNOWN) {
             return new CallException.OutcomeUnknown(code, message);
         }
@@ -134,8 +134,8 @@ final class FailureClassifier {
         };
     }
 
-    private static String explain(Status status, String text, Failure failure) {
-        String diagnosis = ConnectionDiagnosis.of(status, failure != Failure.NOT_SENT);
+    private static String explain(Status status, String text, Failure failure, String endpoint) {
+        String diagnosis = ConnectionDiagnosis.of(status, failure != Failure.NOT_SENT, endpoint);
         return diagnosis != null ? diagnosis : text + rootCauseSuffix(status);
     }
 

@@ -32,9 +32,13 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,6 +75,25 @@ final class ConnectionDiagnosisTest {
                 .contains("Connection refused; check that the server is running");
         assertThat(failure(Client.builder(), "unix://" + folder.resolve("none")))
                 .contains("the socket file does not exist");
+    }
+
+    @Test
+    void explainsErrorsInTheHostsLanguage() throws IOException {
+        assertThat(explain(new SocketException("Datei nicht gefunden"), "unix://" + folder + "/s"))
+                .contains("the socket file does not exist");
+        Path socket = Files.createFile(folder.resolve("s"));
+        assertThat(explain(new BindException("Keine Berechtigung"), "unix://" + socket))
+                .contains("permission to connect is denied");
+        assertThat(explain(new IOException("Datenübergabe unterbrochen"), "a:1"))
+                .contains("the server closed the connection");
+        String refused = "finishConnect(..) failed with error(-111): Verbindungsaufbau abgelehnt";
+        assertThat(explain(new ConnectException(refused), "a:1"))
+                .startsWith("Verbindungsaufbau abgelehnt; check that the server is running");
+    }
+
+    private static String explain(IOException cause, String endpoint) {
+        Status status = Status.UNAVAILABLE.withDescription("io exception").withCause(cause);
+        return String.valueOf(ConnectionDiagnosis.of(status, false, endpoint));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.jangada.rocksdb;
 
 import io.jangada.kv.engine.EngineException;
+import io.jangada.node.internal.os.OsError;
 
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -8,14 +9,15 @@ import org.rocksdb.Status;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 
-/** Classifies the errors of RocksDB and of the file system. */
+/** Classifies the errors of RocksDB, whose own words are always English, and of the file system. */
 final class RocksDbErrors {
 
     /** EIO, and the errors with which ext4 and xfs report a bad checksum of their own. */
-    private static final Pattern MEDIUM_ERROR =
-            Pattern.compile("Input/output error|I/O error|Bad message|Structure needs cleaning");
+    private static final List<OsError> MEDIUM_ERRORS =
+            List.of(OsError.EIO, OsError.EBADMSG, OsError.EUCLEAN);
 
     /** How RocksDB names the calls that read. A failed write or fsync is not damage. */
     private static final Pattern READ_CALL =
@@ -30,9 +32,9 @@ final class RocksDbErrors {
         String detail = String.valueOf(error.getMessage());
         boolean corrupt =
                 hasCode(error, Status.Code.Corruption)
-                        || detail.contains("No such file or directory")
+                        || OsError.ENOENT.isReportedBy(error)
                         || detail.contains("does not exist")
-                        || (READ_CALL.matcher(detail).find() && MEDIUM_ERROR.matcher(detail).find())
+                        || (READ_CALL.matcher(detail).find() && isMediumError(error))
                         || detail.contains("Column family not found");
         return corrupt
                 ? EngineException.corruption(corruptMessage(directory, detail), error)
@@ -48,7 +50,7 @@ final class RocksDbErrors {
 
     /** Translates the error of a read, for which a bad sector is corruption. */
     static EngineException translateRead(Path directory, Path file, IOException error) {
-        return MEDIUM_ERROR.matcher(String.valueOf(error.getMessage())).find()
+        return isMediumError(error)
                 ? EngineException.corruption(
                         corruptMessage(directory, file + ": " + error.getMessage()), error)
                 : translate(directory, error);
@@ -84,13 +86,12 @@ final class RocksDbErrors {
         // A stalled write has no such code. A compaction that is refused for lack of space has
         // RocksDB's code CompactionTooLarge, which reaches Java as Undefined and without a text.
         return (status != null && status.getSubCode() == Status.SubCode.NoSpace)
-                || saysNoSpace(error)
+                || OsError.ENOSPC.isReportedBy(error)
                 || hasCode(error, Status.Code.Undefined);
     }
 
-    /** The JDK reports a full disk only in the message. */
-    static boolean saysNoSpace(Exception error) {
-        return String.valueOf(error.getMessage()).contains("No space left on device");
+    private static boolean isMediumError(Exception error) {
+        return MEDIUM_ERRORS.stream().anyMatch(each -> each.isReportedBy(error));
     }
 
     private static boolean hasCode(RocksDBException error, Status.Code code) {

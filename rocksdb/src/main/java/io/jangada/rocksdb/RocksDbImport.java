@@ -3,6 +3,7 @@ package io.jangada.rocksdb;
 import io.jangada.kv.engine.CheckpointImport;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.StorageEngine;
+import io.jangada.node.internal.os.OsError;
 
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +75,7 @@ final class RocksDbImport implements CheckpointImport {
             chunk.position(chunk.position() + written);
             fileBytesLeft -= written;
         } catch (IOException error) {
-            if (!RocksDbErrors.saysNoSpace(error)) {
+            if (!OsError.ENOSPC.isReportedBy(error)) {
                 throw error;
             }
             space.measure();

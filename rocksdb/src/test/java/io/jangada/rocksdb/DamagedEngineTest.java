@@ -11,6 +11,7 @@ import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -191,6 +192,23 @@ final class DamagedEngineTest {
         "While fdatasync: 7.sst: Input/output error, false"
     })
     void onlyAReadOfABadSectorIsCorruption(String text, boolean corruption) {
+        assertClassified(text, corruption);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "While pread offset 0 len 9: 7.sst: Eingabe-/Ausgabefehler, true",
+        "While open a file for random read: 7.sst: Datei oder Verzeichnis nicht gefunden, true",
+        "While open a file for random read: 7.sst: Zu viele offene Dateien, false"
+    })
+    void classifiesErrorsInTheHostsLanguage(String text, boolean corruption) {
+        Tools.require(
+                Files.exists(Path.of("/usr/share/locale/de/LC_MESSAGES/libc.mo")),
+                "the package libc-l10n is not installed");
+        assertClassified(text, corruption);
+    }
+
+    private void assertClassified(String text, boolean corruption) {
         var error =
                 new RocksDBException(
                         text, new Status(Status.Code.IOError, Status.SubCode.None, text));

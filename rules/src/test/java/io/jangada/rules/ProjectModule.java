@@ -46,7 +46,7 @@ enum ProjectModule {
             case RAFT, KV, API, TLS, WEB -> Set.of();
             case NODE -> Set.of(RAFT);
             case DATABASE -> Set.of(NODE, KV);
-            case ROCKSDB -> Set.of(KV);
+            case ROCKSDB -> Set.of(KV, NODE);
             case TRANSPORT -> Set.of(NODE);
             case EMBEDDED -> Set.of(TRANSPORT, TLS);
             case MICROMETER -> Set.of(EMBEDDED);

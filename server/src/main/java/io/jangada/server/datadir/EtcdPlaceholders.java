@@ -1,6 +1,7 @@
 package io.jangada.server.datadir;
 
 import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.node.internal.os.OsError;
 import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Identity;
@@ -11,7 +12,6 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -28,8 +28,6 @@ final class EtcdPlaceholders {
     private static final String IN_SNAP = "placeholder";
     private static final String TEXT =
             "This file holds no data. Delete, move or copy member/ only as a whole.\nincarnation ";
-    private static final Pattern DISK_FULL =
-            Pattern.compile("no space left|quota exceeded", Pattern.CASE_INSENSITIVE);
 
     private final Path directory;
     private final Path member;
@@ -114,7 +112,7 @@ final class EtcdPlaceholders {
                 }
             }
         } catch (IOException failed) {
-            if (!DISK_FULL.matcher(String.valueOf(failed.getMessage())).find()) {
+            if (!OsError.isDiskFull(failed)) {
                 throw failed;
             }
             LOG.log(

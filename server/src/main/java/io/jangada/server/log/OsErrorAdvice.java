@@ -1,19 +1,17 @@
 package io.jangada.server.log;
 
+import io.jangada.node.internal.os.OsError;
 import io.jangada.transport.internal.text.ExceptionMessages;
-
 import org.jspecify.annotations.Nullable;
 
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.FileAlreadyExistsException;
 import java.util.List;
-import java.util.Locale;
 
 /** Maps an operating system error, such as a full disk, to advice for the operator. */
 public final class OsErrorAdvice {
-    /** Java exposes no error numbers, so errors are recognized by the text of strerror(3). */
-    private record Step(String error, String advice) {}
+    private record Step(OsError error, String advice) {}
 
     private static final String CHECK_PATH = "check the path";
     private static final String GRANT_ACCESS =
@@ -22,24 +20,23 @@ public final class OsErrorAdvice {
     private static final List<Step> STEPS =
             List.of(
                     new Step(
-                            "address already in use",
+                            OsError.EADDRINUSE,
                             "stop the process that uses the port, or choose another port"),
                     new Step(
-                            "assign requested address",
+                            OsError.EADDRNOTAVAIL,
                             "listen on an address of this machine, or on 0.0.0.0"),
-                    new Step("permission denied", GRANT_ACCESS),
-                    new Step("access denied", GRANT_ACCESS),
-                    new Step("no space left", "free space on the disk, or enlarge it"),
-                    new Step("disk quota exceeded", "free space, or raise the user's disk quota"),
-                    new Step("read-only file system", "mount the file system read-write"),
+                    new Step(OsError.EACCES, GRANT_ACCESS),
+                    new Step(OsError.ENOSPC, "free space on the disk, or enlarge it"),
+                    new Step(OsError.EDQUOT, "free space, or raise the user's disk quota"),
+                    new Step(OsError.EROFS, "mount the file system read-write"),
                     new Step(
-                            "input/output error",
+                            OsError.EIO,
                             "check the disk and the kernel log, and replace the member if the disk"
                                     + " is faulty"),
-                    new Step("too many open files", "raise the limit on open files (ulimit -n)"),
-                    new Step("no such file or directory", CHECK_PATH),
-                    new Step("not a directory", CHECK_PATH),
-                    new Step("is a directory", CHECK_PATH));
+                    new Step(OsError.EMFILE, "raise the limit on open files (ulimit -n)"),
+                    new Step(OsError.ENOENT, CHECK_PATH),
+                    new Step(OsError.ENOTDIR, CHECK_PATH),
+                    new Step(OsError.EISDIR, CHECK_PATH));
 
     private OsErrorAdvice() {}
 
@@ -57,9 +54,8 @@ public final class OsErrorAdvice {
 
     /** The advice for a message that quotes an error of the system, or null. */
     public static @Nullable String forError(String message) {
-        String text = message.toLowerCase(Locale.ROOT);
         for (Step step : STEPS) {
-            if (text.contains(step.error())) {
+            if (step.error().isQuotedIn(message)) {
                 return step.advice();
             }
         }

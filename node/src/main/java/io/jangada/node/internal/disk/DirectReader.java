@@ -1,5 +1,6 @@
 package io.jangada.node.internal.disk;
 
+import io.jangada.node.internal.os.OsError;
 import io.jangada.node.storage.Disk;
 
 import org.jspecify.annotations.Nullable;
@@ -69,10 +70,8 @@ public final class DirectReader {
             target.position(start);
             return -1;
         } catch (IOException failure) {
-            // Some file systems accept the option and then reject the read. The JDK reports EINVAL
-            // only in the message.
-            if (target.position() == start
-                    && String.valueOf(failure.getMessage()).contains("Invalid argument")) {
+            // Some file systems accept the option and then reject the read.
+            if (target.position() == start && OsError.EINVAL.isReportedBy(failure)) {
                 return -1;
             }
             throw failure;

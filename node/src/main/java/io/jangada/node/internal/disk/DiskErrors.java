@@ -1,5 +1,6 @@
 package io.jangada.node.internal.disk;
 
+import io.jangada.node.internal.os.OsError;
 import io.jangada.node.storage.Disk;
 
 import java.io.IOException;
@@ -23,13 +24,10 @@ public final class DiskErrors {
         };
     }
 
-    /**
-     * Converts a disk-full error to {@link Disk.NoSpace}. The JDK reports it only in the message
-     * text.
-     */
+    /** Converts a disk-full error to {@link Disk.NoSpace}. */
     public static IOException classify(IOException failure) {
-        String message = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
-        boolean full = message.contains("no space left") || message.contains("quota exceeded");
-        return full ? new Disk.NoSpace(message, failure) : failure;
+        return OsError.isDiskFull(failure)
+                ? new Disk.NoSpace(describe(failure).toLowerCase(Locale.ROOT), failure)
+                : failure;
     }
 }

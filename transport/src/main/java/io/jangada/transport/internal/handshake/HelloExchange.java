@@ -10,6 +10,7 @@ import io.jangada.node.boot.BootClaim;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.Ruling;
 import io.jangada.node.internal.codec.CodecSupport;
+import io.jangada.node.internal.os.OsError;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
@@ -33,7 +34,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 
 /**
  * Builds this member's hello, the handshake header of every peer call, and decides whether to
@@ -49,10 +49,6 @@ public final class HelloExchange {
     /** The trailer that marks a refusal because the caller was removed from the cluster. */
     public static final Metadata.Key<String> REMOVED_TRAILER =
             Metadata.Key.of("jangada-removed", Metadata.ASCII_STRING_MARSHALLER);
-
-    /** The texts of ENOSPC and EDQUOT. Java does not expose the error number. */
-    private static final Pattern DISK_FULL =
-            Pattern.compile("no space left|quota exceeded", Pattern.CASE_INSENSITIVE);
 
     private final TransportSettings settings;
     private final PeerDirectory peers;
@@ -240,7 +236,7 @@ public final class HelloExchange {
     private Refused onStorageFailure(UncheckedIOException failure) {
         IOException cause = Objects.requireNonNull(failure.getCause());
         String refusal = "member " + self() + " cannot record the caller's data directory: ";
-        if (DISK_FULL.matcher(String.valueOf(cause.getMessage())).find()) {
+        if (OsError.isDiskFull(cause)) {
             return new Refused(refusal + "its disk is full");
         }
         Receiver own = member;
