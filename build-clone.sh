@@ -62,7 +62,7 @@ build() {
   : >"$root/target/building"
   rm -rf "$root"/*/target/staged
   # Tests, lint and Error Prone belong to ./check.
-  if JAVA_HOME=$jdk MAVEN_OPTS='-XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED' mvn -f "$root/pom.xml" --batch-mode --no-transfer-progress -Dstyle.color=never \
+  if LANGUAGE=C JAVA_HOME=$jdk MAVEN_OPTS='-XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED' mvn -f "$root/pom.xml" --batch-mode --no-transfer-progress -Dstyle.color=never \
     -Dmaven.test.skip=true -Dxlint=-Xlint:none -Derrorprone=-Xlint:none -Dstaging.path=/staged package 2>&1 </dev/null \
     | while IFS= read -r line; do
       printf '%s\n' "$line" >&3
@@ -141,7 +141,7 @@ create_server_aot_cache() {
   rm -rf "$folder"
 }
 
-# Summarizes the common build failures in one sentence. The log has the details.
+# Summarizes the common build failures in one sentence. The log has the details. LANGUAGE=C has kept it in English.
 describe_build_failure() {
   local text first='' line=$'[^\n]*'
   local network='Could not transfer|Unknown host|Temporary failure in name|Connection refused|in offline mode|Network is unreachable|timed out'

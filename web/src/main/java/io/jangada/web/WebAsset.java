@@ -16,7 +16,7 @@ public final class WebAsset {
         CRC32C checksum = new CRC32C();
         checksum.update(content);
         this.etag =
-                "\"%s-%d\""
+                "\"%s-%s\""
                         .formatted(
                                 HexFormat.of().toHexDigits((int) checksum.getValue()),
                                 content.length);

@@ -25,7 +25,7 @@ public final class BackupStatusFormatter {
         String version = status.version();
         return switch (format) {
             case "json" ->
-                    "{\"hash\":%d,\"revision\":%d,\"totalKey\":%d,\"totalSize\":%d%s}\n"
+                    "{\"hash\":%s,\"revision\":%s,\"totalKey\":%s,\"totalSize\":%s%s}\n"
                             .formatted(
                                     hash,
                                     status.revision(),
@@ -34,10 +34,10 @@ public final class BackupStatusFormatter {
                                     version.isEmpty() ? "" : ",\"version\":\"" + version + "\"");
             case "fields" ->
                     """
-                    "Hash" : %d
-                    "Revision" : %d
-                    "Keys" : %d
-                    "Size" : %d
+                    "Hash" : %s
+                    "Revision" : %s
+                    "Keys" : %s
+                    "Size" : %s
                     """
                                     .formatted(
                                             hash, status.revision(), status.keys(), status.bytes())

@@ -200,7 +200,7 @@ public record CheckCommands(
         }
         String scheme = tls.isEnabledFor(first) ? "https" : "http";
         URI metrics =
-                URI.create("%s://%s:%d/metrics".formatted(scheme, first.host(), first.port()));
+                URI.create("%s://%s:%s/metrics".formatted(scheme, first.host(), first.port()));
         try {
             HttpURLConnection connection = (HttpURLConnection) metrics.toURL().openConnection();
             if (connection instanceof HttpsURLConnection secure) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 
 import java.util.Base64;
+import java.util.Locale;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -46,7 +47,8 @@ final class PasswordHasher {
      */
     PasswordHasher(int cost) {
         this.cost = cost;
-        this.unmatchableHash = encoded("$2a$%02d$%s".formatted(cost, ".".repeat(53)));
+        this.unmatchableHash =
+                encoded(String.format(Locale.ROOT, "$2a$%02d$%s", cost, ".".repeat(53)));
     }
 
     private static Executor newPool() {

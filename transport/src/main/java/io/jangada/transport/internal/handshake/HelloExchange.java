@@ -124,8 +124,10 @@ public final class HelloExchange {
                 && !founding.hasEmptyLog()
                 && peers.configuredIds().stream()
                         .filter(peer -> incarnations.known(peer) != 0)
-                        .anyMatch(peer ->
-                                addresses.equals(Set.copyOf(peers.configuredAddresses(peer))));
+                        .anyMatch(
+                                peer ->
+                                        addresses.equals(
+                                                Set.copyOf(peers.configuredAddresses(peer))));
     }
 
     public BootExchange boots() {
