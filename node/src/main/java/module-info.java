@@ -8,6 +8,9 @@ module io.jangada.node {
     exports io.jangada.node.boot;
     exports io.jangada.node.session;
     exports io.jangada.node.storage;
+    exports io.jangada.node.internal.advice to
+            io.jangada.embedded,
+            io.jangada.transport;
     exports io.jangada.node.internal.budget to
             io.jangada.embedded;
     exports io.jangada.node.internal.protocol.placement to

@@ -424,8 +424,7 @@ public final class RaftNode<R> implements AutoCloseable {
 
     /** Returns this member's view of itself and of the cluster. */
     public RaftStatus status() {
-        return new RaftStatus(
-                node, member.bootGuard(), member.stopReason(), member.host()::rewordAdvice);
+        return new RaftStatus(node, member.bootGuard(), member.stopReason());
     }
 
     /**

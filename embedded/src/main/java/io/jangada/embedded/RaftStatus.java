@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.UnaryOperator;
 
 /** One member's view of itself and of the cluster, at one moment. It is immutable. */
 public final class RaftStatus {
@@ -21,28 +20,21 @@ public final class RaftStatus {
     private final List<Long> refusedMembers;
     private final @Nullable String stopReason;
 
-    RaftStatus(
-            Node<?> node,
-            BootGuard guard,
-            @Nullable String stopReason,
-            UnaryOperator<String> wording) {
+    RaftStatus(Node<?> node, BootGuard guard, @Nullable String stopReason) {
         this.core = node.status();
         this.clusterVersion = node.clusterVersion();
-        this.readiness = forLibrary(node.readiness(), stopReason, wording);
+        this.readiness = forLibrary(node.readiness(), stopReason);
         this.refusedMembers = guard.refusedPeers().stream().map(ServerId::value).toList();
         this.stopReason = stopReason;
     }
 
-    private static Readiness forLibrary(
-            Readiness state, @Nullable String stopReason, UnaryOperator<String> wording) {
+    private static Readiness forLibrary(Readiness state, @Nullable String stopReason) {
         if (stopReason != null) {
             boolean refused = state.cause() == Readiness.Cause.REFUSED;
             return Readiness.notReady(
                     refused ? state.cause() : Readiness.Cause.STOPPED, stopReason);
         }
-        return state.isReady()
-                ? state
-                : Readiness.notReady(state.cause(), wording.apply(state.reason()));
+        return state;
     }
 
     /** Returns this member's id. */

@@ -193,8 +193,7 @@ class MembershipTest extends ClusterTestBase {
         Config config =
                 Config.of(learner, members, Settings.of(100, 1000))
                         .withRequestTimeout(Duration.ofHours(1).toNanos());
-        MemberEvents events =
-                new MemberEvents(learner, ForkJoinPool.commonPool(), log -> log, text -> text);
+        MemberEvents events = new MemberEvents(learner, ForkJoinPool.commonPool(), log -> log);
         try (Node<Long> _ =
                         Node.open(cluster.directory(1), leader, members, new Counter(), network);
                 Node<Long> node =

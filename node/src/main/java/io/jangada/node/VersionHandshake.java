@@ -27,19 +27,29 @@ public final class VersionHandshake {
             ServerId peer,
             VersionSupport peerSupport,
             int peerClusterVersion) {
+        return check(self, self.toString(), receiver, peer, peerSupport, peerClusterVersion);
+    }
+
+    /** As above. {@code receiver} gets a reason in which this member is called {@code ownName}. */
+    public static @Nullable String check(
+            ServerId self,
+            String ownName,
+            Transport.Receiver receiver,
+            ServerId peer,
+            VersionSupport peerSupport,
+            int peerClusterVersion) {
         // Either side may still be replaying its log, and the version never falls.
         int clusterVersion = Math.max(receiver.clusterVersion(), peerClusterVersion);
         VersionSupport own = receiver.versionSupport();
         if (clusterVersion > own.highest()) {
-            String reason = tooOld(self, own, clusterVersion);
-            receiver.versionUnsupported(reason);
-            return reason;
+            receiver.versionUnsupported(tooOld(ownName, own, clusterVersion));
+            return tooOld(self.toString(), own, clusterVersion);
         }
         if (clusterVersion > peerSupport.highest()) {
-            return tooOld(peer, peerSupport, clusterVersion);
+            return tooOld(peer.toString(), peerSupport, clusterVersion);
         }
         if (clusterVersion < peerSupport.lowest()) {
-            return mismatch(peer, "too new", peerSupport, clusterVersion)
+            return mismatch(peer.toString(), "too new", peerSupport, clusterVersion)
                     + "; start it with a release that supports cluster version "
                     + clusterVersion
                     + " until the cluster version has risen";
@@ -47,13 +57,13 @@ public final class VersionHandshake {
         return null;
     }
 
-    private static String tooOld(ServerId member, VersionSupport support, int clusterVersion) {
+    private static String tooOld(String member, VersionSupport support, int clusterVersion) {
         return mismatch(member, "too old", support, clusterVersion)
                 + "; start it with a newer release";
     }
 
     private static String mismatch(
-            ServerId member, String fault, VersionSupport support, int clusterVersion) {
+            String member, String fault, VersionSupport support, int clusterVersion) {
         return "member %s is %s: the cluster is at version %s, but %s"
                 .formatted(member, fault, Integer.toString(clusterVersion), support.describe());
     }

@@ -126,7 +126,6 @@ public final class GrpcTransport implements Transport {
         this.peers = new PeerDirectory(settings, warnings, host.clock()::now);
         this.helloExchange = new HelloExchange(settings, peers, incarnations, bootGuard);
         helloExchange.setClusterToken(host.clusterToken());
-        helloExchange.setWording(host.wording());
     }
 
     @Override

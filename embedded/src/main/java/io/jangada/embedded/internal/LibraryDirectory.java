@@ -2,6 +2,7 @@ package io.jangada.embedded.internal;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.DurableText;
@@ -30,7 +31,7 @@ public class LibraryDirectory extends DataDirectory<IOException> {
             "was not finished; delete the directory and restore again";
 
     /** How the reason ends if forcing a new cluster was interrupted. */
-    public static final String UNFINISHED_FORCE = "call OfflineTools.forceNewCluster again";
+    public static final String UNFINISHED_FORCE = LibraryWording.INSTANCE.forceAgain();
 
     private static final int RECORD_BYTES_MAX = 1 << 20;
 
@@ -110,16 +111,9 @@ public class LibraryDirectory extends DataDirectory<IOException> {
         }
     }
 
-    /** Replaces the node's advice for operators of the server. */
-    public static String reword(String reason) {
-        return LibraryAdvice.reword(reason)
-                .replace("start it once more with --force-new-cluster", UNFINISHED_FORCE)
-                .replaceFirst("^" + BootFile.FILE + ": ", BOOTS + ": ");
-    }
-
     @Override
-    public String rewordAdvice(String advice) {
-        return LibraryAdvice.reword(LibraryAdvice.withDecimalIds(advice));
+    public Wording wording() {
+        return LibraryWording.INSTANCE;
     }
 
     @Override
@@ -129,7 +123,7 @@ public class LibraryDirectory extends DataDirectory<IOException> {
 
     @Override
     public IOException refusal(String reason) {
-        return new IOException("directory " + path + ": " + reword(reason));
+        return new IOException("directory " + path + ": " + reason);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.jangada.node.boot;
 
+import io.jangada.node.internal.advice.GuardWording;
+import io.jangada.node.internal.advice.ServerWording;
+import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.protocol.admission.BootRules;
 import io.jangada.node.internal.protocol.admission.BootRules.Committed;
 import io.jangada.node.internal.protocol.admission.BootRules.ConnectedBoot;
@@ -26,6 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
@@ -42,6 +46,11 @@ import java.util.function.UnaryOperator;
  * UncheckedIOException} if it fails. The others never block, so the Raft thread may call them.
  */
 public final class BootGuard {
+    static {
+        GuardWording.install(guard -> guard.wording);
+    }
+
+    private final AtomicReference<Wording> wording = new AtomicReference<>(ServerWording.INSTANCE);
     private final Identity identity;
     private final BootFile file;
     private final LongSupplier random;
@@ -359,7 +368,7 @@ public final class BootGuard {
 
     /** Prepares the re-admission of the directory that this member last refused for a peer. */
     public ReadmissionPlan planReadmission(ServerId peer) {
-        return rules().planReadmission(peer, refusedPeers.get(peer));
+        return rules().planReadmission(peer, refusedPeers.get(peer), GuardWording.of(this));
     }
 
     // Called by the Raft thread.

@@ -1,5 +1,7 @@
 package io.jangada.node.boot;
 
+import io.jangada.node.internal.advice.Advice;
+import io.jangada.node.internal.advice.GuardWording;
 import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.node.internal.protocol.admission.BootState;
 import io.jangada.node.internal.protocol.admission.Founders;
@@ -236,9 +238,17 @@ public final class FoundingGuard {
         boolean blank = boots.state().isBlank(boots.hasEmptyLog());
         if (!objections.isEmpty() && (blank || boots.isRefused())) {
             Map.Entry<ServerId, Objection> first = objections.firstEntry();
-            return boots.isRefused()
-                    ? RefusalAdvice.foundedAgain(self, first.getKey(), first.getValue())
-                    : RefusalAdvice.emptyDirectory(self, first.getKey(), first.getValue());
+            ServerId peer = first.getKey();
+            return switch (first.getValue()) {
+                case RAN_BEFORE ->
+                        boots.isRefused()
+                                ? advice().foundedAgain(self, peer)
+                                : advice().emptyAfterRunning(self, peer);
+                case OTHER_CLUSTER ->
+                        boots.isRefused()
+                                ? advice().foundedBesideOtherCluster(peer)
+                                : advice().emptyBesideOtherCluster(peer);
+            };
         }
         if (!blank) {
             return null;
@@ -247,8 +257,12 @@ public final class FoundingGuard {
         Set<ServerId> holdingData = founders.holdingData();
         if (!awaited.isEmpty()) {
             return "this member has no data, and is asking the members %s whether the cluster exists"
-                    .formatted(awaited);
+                    .formatted(advice().wording().ids(awaited));
         }
-        return holdingData.isEmpty() ? null : RefusalAdvice.awaitsLeader(holdingData);
+        return holdingData.isEmpty() ? null : advice().awaitsLeader(holdingData);
+    }
+
+    private Advice advice() {
+        return new Advice(GuardWording.of(boots));
     }
 }

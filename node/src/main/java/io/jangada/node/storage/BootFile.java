@@ -1,5 +1,7 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.advice.StartRefusal;
+import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.StorageId;
@@ -51,14 +53,13 @@ public final class BootFile {
         try {
             best = DualCopyFile.read(disk, FILE, MetadataBlock.Kind.BOOTS).best();
         } catch (MetadataBlock.NewerFormatException newer) {
-            throw new IOException(newer.getMessage(), newer);
+            throw new StartRefusedException(
+                    new StartRefusal.NewerBoots(String.valueOf(newer.getMessage())), newer);
         }
         if (best == null) {
-            throw new IOException(
-                    ("%s: both copies are corrupt (offsets 0 and %d); delete the file, start the"
-                                    + " member, and run \"jangada member readmit %s\" if its peers"
-                                    + " refuse it")
-                            .formatted(FILE, MetadataBlock.BYTES, identity.memberId()));
+            throw new StartRefusedException(
+                    new StartRefusal.CorruptBoots(FILE, MetadataBlock.BYTES, identity.memberId()),
+                    null);
         }
         // A file that survived the deletion of all others describes the previous directory.
         boolean own = best.storageId().incarnation() == identity.incarnation();

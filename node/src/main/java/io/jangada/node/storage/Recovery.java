@@ -1,5 +1,8 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.advice.ServerWording;
+import io.jangada.node.internal.advice.StartRefusal;
+import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.FileLayout;
@@ -144,26 +147,65 @@ public final class Recovery {
         }
     }
 
+    /**
+     * Like the methods above, but a refusal is an exception. Internal to Jangada, whose products
+     * choose a remedy by the reason that it carries.
+     *
+     * @param newCluster null unless a new cluster is to be forced
+     * @param openMachine null unless the state machine is durable
+     */
+    public static Opening.Recovered openOrThrow(
+            Disk disk,
+            Identity expected,
+            boolean alone,
+            Limits limits,
+            @Nullable NewCluster newCluster,
+            @Nullable Supplier<? extends MachinePosition> openMachine)
+            throws IOException {
+        return new Recovery(
+                        disk,
+                        expected,
+                        alone || newCluster != null,
+                        limits,
+                        newCluster,
+                        openMachine)
+                .openOrClose();
+    }
+
     private Opening run() {
-        String reason;
+        try {
+            return openOrClose();
+        } catch (StartRefusedException refused) {
+            return new Opening.Refused(String.valueOf(refused.getMessage()));
+        }
+    }
+
+    private Opening.Recovered openOrClose() throws StartRefusedException {
+        StartRefusal refusal;
         try {
             return open();
-        } catch (RecoveryException | MetadataBlock.NewerFormatException | Disk.InUse refused) {
-            reason = String.valueOf(refused.getMessage());
+        } catch (RecoveryException refused) {
+            refusal = refused.refusal();
+        } catch (MetadataBlock.NewerFormatException | Disk.InUse refused) {
+            refusal = new StartRefusal.Unusable(String.valueOf(refused.getMessage()));
         } catch (Disk.NoSpace full) {
-            reason = "the disk is full: " + full.getMessage();
+            refusal = new StartRefusal.Unusable("the disk is full: " + full.getMessage());
         } catch (IOException failure) {
-            reason = "the disk failed: " + DiskErrors.describe(failure);
+            refusal = new StartRefusal.Unusable("the disk failed: " + DiskErrors.describe(failure));
         }
         try {
             disk.close();
         } catch (IOException failure) {
-            reason += "; closing the directory also failed: " + DiskErrors.describe(failure);
+            refusal =
+                    new StartRefusal.Unusable(
+                            refusal.describe(ServerWording.INSTANCE)
+                                    + "; closing the directory also failed: "
+                                    + DiskErrors.describe(failure));
         }
-        return new Opening.Refused(reason);
+        throw new StartRefusedException(refusal, null);
     }
 
-    private Opening open()
+    private Opening.Recovered open()
             throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
         // The expected incarnation is random at each start, so it distinguishes two starts.
         disk.lock("member %s, start %x".formatted(expected.memberId(), expected.incarnation()));
@@ -229,16 +271,18 @@ public final class Recovery {
         for (String file : files) {
             if (isStorageFile(file)) {
                 throw new RecoveryException(
-                        IdentityFile.FILE
-                                + ": the file is missing, but the directory contains "
-                                + file);
+                        new StartRefusal.LostLog(
+                                IdentityFile.FILE
+                                        + ": the file is missing, but the directory contains "
+                                        + file));
             }
         }
         if (newCluster != null) {
             throw new RecoveryException(
-                    IdentityFile.FILE
-                            + ": the file is missing, so there is no data to start a new cluster"
-                            + " from");
+                    new StartRefusal.LostLog(
+                            IdentityFile.FILE
+                                    + ": the file is missing, so there is no data to start a new"
+                                    + " cluster from"));
         }
         IdentityFile.create(disk, expected);
         files = disk.list();

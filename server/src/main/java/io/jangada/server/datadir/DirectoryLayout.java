@@ -133,15 +133,14 @@ public final class DirectoryLayout {
         }
     }
 
-    /** Adds a remedy to a refusal that may be due to how {@code member/} was put in place. */
-    String explainRefusal(String reason) {
-        if (reason.contains("belongs to another")
-                || reason.contains("older than the write-ahead log")) {
-            return reason + "; " + MERGED_ADVICE;
-        }
-        boolean lacksOuterFiles =
-                reason.contains("the directory belongs to") || reason.contains("missing or empty");
-        if (selfContained || identity == null || !lacksOuterFiles) {
+    /** Adds the remedy for a {@code member/} that was copied over another. */
+    static String explainMixedFiles(String reason) {
+        return reason + "; " + MERGED_ADVICE;
+    }
+
+    /** Adds a remedy if {@code member/} may have been moved here without the files beside it. */
+    String explainMissingOuterFiles(String reason) {
+        if (selfContained || identity == null) {
             return reason;
         }
         return ("%s; %s is from release 0.5.0 or older, which keeps part of the state beside it: if"

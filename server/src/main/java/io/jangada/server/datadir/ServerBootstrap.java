@@ -13,6 +13,7 @@ import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.embedded.internal.offline.ForcedCluster;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.frontend.memory.RaftShare;
+import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.NewCluster;
 import io.jangada.node.storage.Opening;
@@ -300,9 +301,21 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
     }
 
     @Override
-    public String explainRefusal(ClusterRecord record, String reason) {
-        return LostLogAdvice.append(
-                found.explainRefusal(store.explainRefusal(reason)), path, record);
+    public String explainRefusal(ClusterRecord record, StartRefusal refusal, String reason) {
+        return switch (refusal) {
+            case StartRefusal.LostLog _ -> LostLogAdvice.append(reason, path, record);
+            case StartRefusal.MixedFiles _ -> DirectoryLayout.explainMixedFiles(reason);
+            case StartRefusal.OtherIdentity _ -> found.explainMissingOuterFiles(reason);
+            case StartRefusal.MachineMismatch _ ->
+                    store.isAbsent()
+                            ? found.explainMissingOuterFiles(store.explainMismatch(reason))
+                            : store.explainMismatch(reason);
+            case StartRefusal.InterruptedForce _,
+                    StartRefusal.CorruptBoots _,
+                    StartRefusal.NewerBoots _,
+                    StartRefusal.Unusable _ ->
+                    reason;
+        };
     }
 
     @Override

@@ -223,11 +223,13 @@ public final class StoreDirectory implements AutoCloseable {
         }
     }
 
-    /** Adds what is known about the store to the reason why recovery has refused. */
-    String explainRefusal(String reason) {
-        if (!reason.contains("state machine")) {
-            return reason;
-        }
+    /** Whether {@link #open} has found no engine, not even a corrupt one. */
+    boolean isAbsent() {
+        return corruption == null && !database.isDurable();
+    }
+
+    /** Adds what is known about the store to the reason why it does not fit the log. */
+    String explainMismatch(String reason) {
         if (corruption != null) {
             return describeIrreparable(corruption);
         }

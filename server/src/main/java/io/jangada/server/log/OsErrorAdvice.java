@@ -2,6 +2,7 @@ package io.jangada.server.log;
 
 import io.jangada.node.internal.os.OsError;
 import io.jangada.transport.internal.text.ExceptionMessages;
+
 import org.jspecify.annotations.Nullable;
 
 import java.net.UnknownHostException;

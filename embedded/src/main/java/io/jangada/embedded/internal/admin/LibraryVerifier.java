@@ -3,6 +3,7 @@ package io.jangada.embedded.internal.admin;
 import io.jangada.embedded.DirectoryReport;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.embedded.internal.LibraryWording;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.member.BlockingCall;
@@ -13,6 +14,7 @@ import io.jangada.node.DurableStateMachine;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.StateMachine;
 import io.jangada.node.StorageReader;
+import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Inspection;
@@ -111,8 +113,8 @@ public final class LibraryVerifier extends DirectoryVerifier<IOException> {
     }
 
     @Override
-    protected String reword(String finding) {
-        return LibraryDirectory.reword(finding);
+    protected Wording wording() {
+        return LibraryWording.INSTANCE;
     }
 
     @Override

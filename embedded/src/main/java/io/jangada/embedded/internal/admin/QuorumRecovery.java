@@ -8,6 +8,8 @@ import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.member.BlockingCall;
 import io.jangada.embedded.internal.offline.ForcedCluster;
+import io.jangada.node.internal.advice.StartRefusal;
+import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
@@ -98,8 +100,7 @@ public final class QuorumRecovery {
     /** The directory then has the new id already, and recovery checks the previous one. */
     private static boolean isInterrupted(Inspection storage) {
         return storage.findings().stream()
-                .map(finding -> LibraryDirectory.reword(finding.what()))
-                .anyMatch(what -> what.endsWith(LibraryDirectory.UNFINISHED_FORCE));
+                .anyMatch(finding -> StartRefusal.InterruptedForce.isReportedBy(finding.what()));
     }
 
     private List<String> ownUrls(ClusterRecord record, Inspection storage) throws IOException {
@@ -117,14 +118,15 @@ public final class QuorumRecovery {
     private long force(ClusterRecord record, NewCluster alone) throws IOException {
         RecoveryPlan plan =
                 new RecoveryPlan(directory.openMemberDisk(), directory.limits(), null, alone);
-        return switch (plan.run(record)) {
-            case Opening.Refused(String reason) -> throw refusal(reason);
-            case Opening.Recovered storage -> {
-                storage.journal().close();
-                storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
-                yield storage.identity().clusterId();
-            }
-        };
+        Opening.Recovered storage;
+        try {
+            storage = plan.run(record);
+        } catch (IOException refused) {
+            throw refusal(StartRefusedException.refusalOf(refused).describe(directory.wording()));
+        }
+        storage.journal().close();
+        storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
+        return storage.identity().clusterId();
     }
 
     private IOException refusal(String why) {

@@ -1,8 +1,8 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.embedded.internal.LibraryAdvice;
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.ReadOnlyDisk;
@@ -114,14 +114,8 @@ public final class ReplicaDirectory extends LibraryDirectory {
     }
 
     @Override
-    public String rewordAdvice(String advice) {
-        return LibraryAdvice.forGroup(group, super.rewordAdvice(advice));
-    }
-
-    @Override
-    public IOException refusal(String reason) {
-        return new IOException(
-                "directory " + path + ": " + LibraryAdvice.forGroup(group, reword(reason)));
+    public Wording wording() {
+        return new ReplicaWording(group);
     }
 
     @Override

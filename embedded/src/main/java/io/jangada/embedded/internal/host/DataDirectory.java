@@ -1,5 +1,7 @@
 package io.jangada.embedded.internal.host;
 
+import io.jangada.node.internal.advice.ServerWording;
+import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Limits;
@@ -84,8 +86,8 @@ public abstract class DataDirectory<E extends Exception> implements Closeable {
 
     public abstract E unreadable(Path file, IOException cause);
 
-    /** Makes a log line's advice, which is worded for the server, name this product's commands. */
-    public String rewordAdvice(String advice) {
-        return advice;
+    /** How the product names members, commands and settings in advice. */
+    public Wording wording() {
+        return ServerWording.INSTANCE;
     }
 }

@@ -8,6 +8,10 @@ import io.jangada.node.Stop;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.advice.GuardWording;
+import io.jangada.node.internal.advice.StartRefusal;
+import io.jangada.node.internal.advice.StartRefusedException;
+import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.thread.HandOver;
 import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.node.storage.Identity;
@@ -88,13 +92,7 @@ public final class Host<E extends Exception> implements Closeable {
             if (existing == null) {
                 directory.writeRecord(entered);
             }
-            storage =
-                    switch (application.planRecovery(entered).run(entered)) {
-                        case Opening.Recovered recovered -> recovered;
-                        case Opening.Refused(String reason) ->
-                                throw directory.refusal(
-                                        application.explainRefusal(entered, reason));
-                    };
+            storage = recover(application, entered);
             application.checkStorage(entered, storage);
             if (existing != null && existing.isJoined() && !isInStoredConfiguration(existing)) {
                 application.checkStillMember(existing, seeds);
@@ -105,6 +103,19 @@ public final class Host<E extends Exception> implements Closeable {
         }
         incarnations = directory.hasPeersFile() ? openIncarnations() : new GuardedIncarnations();
         bootGuard = openBootGuard(storage);
+    }
+
+    private Opening.Recovered recover(HostApplication<E> application, ClusterRecord own)
+            throws E, IOException {
+        RecoveryPlan plan = application.planRecovery(own);
+        try {
+            return plan.run(own);
+        } catch (IOException refused) {
+            StartRefusal refusal = StartRefusedException.refusalOf(refused);
+            throw directory.refusal(
+                    application.explainRefusal(
+                            own, refusal, refusal.describe(directory.wording())));
+        }
     }
 
     private boolean isInStoredConfiguration(ClusterRecord own) {
@@ -134,15 +145,19 @@ public final class Host<E extends Exception> implements Closeable {
 
     private BootGuard openBootGuard(Opening.Recovered recovered) throws E {
         try {
-            return BootGuard.open(
-                    recovered.journal().disk(),
-                    recovered.identity(),
-                    Chance.system()::bits,
-                    environment.clock()::now);
+            BootGuard guard =
+                    BootGuard.open(
+                            recovered.journal().disk(),
+                            recovered.identity(),
+                            Chance.system()::bits,
+                            environment.clock()::now);
+            GuardWording.set(guard, directory.wording());
+            return guard;
         } catch (IOException unusable) {
             E refusal =
                     directory.refusal(
-                            Objects.requireNonNullElse(unusable.getMessage(), unusable.toString()));
+                            StartRefusedException.refusalOf(unusable)
+                                    .describe(directory.wording()));
             refusal.initCause(unusable);
             throw refusal;
         }
@@ -175,11 +190,7 @@ public final class Host<E extends Exception> implements Closeable {
                         limits);
         TransportHost host =
                 new TransportHost(
-                        sockets.get(),
-                        environment.clock(),
-                        environment.timer()::scheduleOn,
-                        token,
-                        directory::rewordAdvice);
+                        sockets.get(), environment.clock(), environment.timer()::scheduleOn, token);
         transport = host.newTransport(settings, Objects.requireNonNull(incarnations), bootGuard);
         // Seeds report only committed configurations, so the entry that added a listed member is.
         if (record().addresses().urls().containsKey(self)) {
@@ -226,9 +237,8 @@ public final class Host<E extends Exception> implements Closeable {
         }
     }
 
-    /** See {@link DataDirectory#rewordAdvice}. */
-    public String rewordAdvice(String advice) {
-        return directory.rewordAdvice(advice);
+    public Wording wording() {
+        return directory.wording();
     }
 
     public HostEnvironment environment() {

@@ -1,5 +1,6 @@
 package io.jangada.embedded.internal.host;
 
+import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.storage.Opening;
 
 import org.jspecify.annotations.Nullable;
@@ -20,8 +21,8 @@ public interface HostApplication<E extends Exception> {
 
     RecoveryPlan planRecovery(ClusterRecord record) throws E, IOException;
 
-    /** Adds a remedy to the reason for which recovery has refused the directory. */
-    default String explainRefusal(ClusterRecord record, String reason) {
+    /** Adds a remedy to {@code reason}, which describes why recovery has refused the directory. */
+    default String explainRefusal(ClusterRecord record, StartRefusal refusal, String reason) {
         return reason;
     }
 

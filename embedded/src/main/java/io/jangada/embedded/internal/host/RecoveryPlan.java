@@ -1,7 +1,7 @@
 package io.jangada.embedded.internal.host;
 
+import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.MachinePosition;
 import io.jangada.node.storage.NewCluster;
@@ -10,6 +10,7 @@ import io.jangada.node.storage.Recovery;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.util.function.Supplier;
 
 /**
@@ -23,16 +24,18 @@ public record RecoveryPlan(
         Limits limits,
         @Nullable Supplier<? extends MachinePosition> openMachine,
         @Nullable NewCluster forced) {
-    /** Recovers the storage of {@code record}'s member. The caller closes the journal. */
-    public Opening run(ClusterRecord record) {
-        Identity expected = record.expectedIdentity();
-        if (forced != null) {
-            return openMachine == null
-                    ? Recovery.forceNewCluster(disk, expected, forced, limits)
-                    : Recovery.forceNewCluster(disk, expected, forced, limits, openMachine);
-        }
-        return openMachine == null
-                ? Recovery.open(disk, expected, record.isOnlyMember(), limits)
-                : Recovery.open(disk, expected, record.isOnlyMember(), limits, openMachine);
+    /**
+     * Recovers the storage of {@code record}'s member. The caller closes the journal.
+     *
+     * @throws IOException if recovery refuses; see {@link StartRefusedException#refusalOf}
+     */
+    public Opening.Recovered run(ClusterRecord record) throws IOException {
+        return Recovery.openOrThrow(
+                disk,
+                record.expectedIdentity(),
+                record.isOnlyMember(),
+                limits,
+                forced,
+                openMachine);
     }
 }

@@ -35,7 +35,6 @@ public final class MemberEvents implements NodeListener, Stop {
 
     private final ServerId self;
     private final System.Logger log;
-    private final UnaryOperator<String> wording;
     private final Executor executor;
     private final CompletableFuture<Void> removed = new CompletableFuture<>();
     private final CompletableFuture<Void> firstRole = new CompletableFuture<>();
@@ -49,12 +48,7 @@ public final class MemberEvents implements NodeListener, Stop {
     private volatile Membership membership = Memberships.of(Members.NONE);
     private volatile @Nullable String stopReason;
 
-    public MemberEvents(
-            ServerId self,
-            Executor executor,
-            UnaryOperator<System.Logger> naming,
-            UnaryOperator<String> wording) {
-        this.wording = wording;
+    public MemberEvents(ServerId self, Executor executor, UnaryOperator<System.Logger> naming) {
         this.log = naming.apply(LOG);
         this.self = self;
         this.executor = executor;
@@ -123,15 +117,7 @@ public final class MemberEvents implements NodeListener, Stop {
 
     @Override
     public void fatal(String reason, @Nullable Throwable cause) {
-        // The cause may be the application's, whose text must stay as it is.
-        int quoted = cause == null ? -1 : reason.lastIndexOf(String.valueOf(cause.getMessage()));
-        int end = quoted < 0 ? reason.length() : quoted;
-        String line =
-                "member "
-                        + self.value()
-                        + " has failed: "
-                        + wording.apply(reason.substring(0, end))
-                        + reason.substring(end);
+        String line = "member " + self.value() + " has failed: " + reason;
         synchronized (this) {
             markStopped(line);
             publish(new Event(Kind.FAILED, listener -> listener.onFailed(line, cause)));

@@ -4,7 +4,6 @@ import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftNode;
-import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.embedded.internal.membership.MembershipChange;
@@ -86,7 +85,7 @@ public record MembershipRequests(
             case ReadmissionPlan.Ready(var readmission) ->
                     new MembershipChange.Readmit(id, readmission);
             case ReadmissionPlan.Rejected(String reason) ->
-                    throw RaftExceptions.of(FailureReason.INVALID, LibraryDirectory.reword(reason));
+                    throw RaftExceptions.of(FailureReason.INVALID, reason);
         };
     }
 

@@ -11,6 +11,7 @@ import io.jangada.node.Config;
 import io.jangada.node.Node;
 import io.jangada.node.StateMachine;
 import io.jangada.node.boot.BootGuard;
+import io.jangada.node.internal.advice.Advice;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.GrpcTransport;
@@ -69,9 +70,7 @@ public final class RunningMember<R> {
                 settings.executor() instanceof CallbackExecutor shared
                         ? shared
                         : new CallbackExecutor("jangada-callback-" + self, settings.executor());
-        this.events =
-                new MemberEvents(
-                        self, callbacks, host.environment().clock()::logger, host::rewordAdvice);
+        this.events = new MemberEvents(self, callbacks, host.environment().clock()::logger);
         this.gate = new RequestGate(host.environment(), callbacks, this::stopReason);
         try {
             this.node =
@@ -206,13 +205,11 @@ public final class RunningMember<R> {
                 return explained;
             }
             String founding = bootGuard.founding().describe();
-            return host.rewordAdvice(
-                    founding != null
-                            ? founding
-                            : ("the peers refuse the directory of member %s, which is an older or a"
-                                   + " second copy; run \"jangada member readmit %1$s\" against a"
-                                   + " healthy member")
-                                    .formatted(self));
+            String member = host.wording().id(self);
+            return founding != null
+                    ? founding
+                    : "the peers refuse the directory of member %s, which is an older or a second copy; run %s"
+                            .formatted(member, new Advice(host.wording()).readmitCommand(member));
         }
         return reason;
     }

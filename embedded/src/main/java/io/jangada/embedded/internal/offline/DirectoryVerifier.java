@@ -4,6 +4,11 @@ import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.StorageReader;
+import io.jangada.node.internal.advice.ServerWording;
+import io.jangada.node.internal.advice.StartRefusal;
+import io.jangada.node.internal.advice.StartRefusedException;
+import io.jangada.node.internal.advice.Wording;
+import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
@@ -42,12 +47,29 @@ public abstract class DirectoryVerifier<E extends Exception> {
         }
         Inspection storage = inspect(disk, record);
         checkMachine(new VerifiedDirectory(directory, record, storage, findings));
-        Consumer<Finding> reworded = finding -> add(finding.effect(), reword(finding.what()));
-        storage.findings().forEach(reworded);
-        StorageReader reader = new StorageReader(disk, storage);
-        reader.checkBoots(reworded);
-        checkContents(reader, findings::add);
+        for (Finding finding : storage.findings()) {
+            boolean interrupted = StartRefusal.InterruptedForce.isReportedBy(finding.what());
+            add(
+                    finding.effect(),
+                    interrupted
+                            ? new StartRefusal.InterruptedForce().describe(wording())
+                            : finding.what());
+        }
+        checkBoots(disk, storage.identity());
+        checkContents(new StorageReader(disk, storage), findings::add);
         return new VerifiedDirectory(directory, record, storage, findings);
+    }
+
+    private void checkBoots(Disk disk, @Nullable Identity identity) {
+        try {
+            if (identity != null) {
+                BootFile.open(disk, identity);
+            }
+        } catch (IOException unreadable) {
+            add(
+                    Finding.Effect.REFUSED,
+                    StartRefusedException.refusalOf(unreadable).describe(wording()));
+        }
     }
 
     /** Reads only the storage. */
@@ -84,9 +106,8 @@ public abstract class DirectoryVerifier<E extends Exception> {
     protected abstract void checkContents(StorageReader reader, Consumer<Finding> findings)
             throws IOException;
 
-    /** Adapts the storage's advice to the product. */
-    protected String reword(String finding) {
-        return finding;
+    protected Wording wording() {
+        return ServerWording.INSTANCE;
     }
 
     protected abstract String describePeersDamage(IOException cause);

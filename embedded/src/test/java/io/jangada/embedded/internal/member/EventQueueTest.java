@@ -66,8 +66,7 @@ class EventQueueTest {
 
     @Test
     void lateListenerGetsWhatStillHolds() {
-        MemberEvents events =
-                new MemberEvents(new ServerId(1), tasks::add, log -> log, text -> text);
+        MemberEvents events = new MemberEvents(new ServerId(1), tasks::add, log -> log);
         events.following(new ServerId(2), 1);
         events.removed("");
         events.leading(2);

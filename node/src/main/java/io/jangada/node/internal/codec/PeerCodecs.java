@@ -1,5 +1,6 @@
 package io.jangada.node.internal.codec;
 
+import io.jangada.node.internal.advice.Wording;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
@@ -67,12 +68,12 @@ public final class PeerCodecs {
     }
 
     /** Names a member that is refused for its codec, or returns null. */
-    public @Nullable String describeConflict() {
+    public @Nullable String describeConflict(Wording wording) {
         Set<ServerId> current = members.get().all(); // Empty while this member joins.
         for (Map.Entry<ServerId, String> peer : conflicts.entrySet()) {
             if (current.isEmpty() || current.contains(peer.getKey())) {
                 return "this member has the command codec \"%s\", but member %s has \"%s\""
-                        .formatted(own.name(), peer.getKey(), peer.getValue());
+                        .formatted(own.name(), wording.id(peer.getKey()), peer.getValue());
             }
         }
         return null;

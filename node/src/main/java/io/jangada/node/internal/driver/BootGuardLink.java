@@ -3,6 +3,8 @@ package io.jangada.node.internal.driver;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.FoundingGuard;
 import io.jangada.node.boot.LogPosition;
+import io.jangada.node.internal.advice.Advice;
+import io.jangada.node.internal.advice.GuardWording;
 import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.raft.Members;
 import io.jangada.raft.Raft;
@@ -69,6 +71,10 @@ final class BootGuardLink {
         } catch (UncheckedIOException ignored) {
             // The driver finds it in diskFailure, and stops the member.
         }
+    }
+
+    Advice advice() {
+        return new Advice(GuardWording.of(guard));
     }
 
     /** The failure of a write of the guard, which stops the member; null if there was none. */

@@ -367,7 +367,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                     onConnected(peer, support);
             case DriverInbox.RemovalReported(var by) -> membership.tracker().onRemovalReported(by);
             case DriverInbox.IncarnationRefused(var by) ->
-                    failStop(DataLossMessages.incarnationRefused(member.config().self(), by), null);
+                    failStop(boots.advice().incarnationRefused(member.config().self(), by), null);
             case DriverInbox.EntriesPersisted(var write) -> {
                 proposals.phases().onPersisted(write);
                 stepCore(new Input.LogPersisted(write));
@@ -597,7 +597,13 @@ public final class Driver<R> implements Part, ProtocolRunner {
         } catch (UncheckedIOException failure) {
             unrecorded = failure;
         }
-        failStop(DataLossMessages.entriesMissing(member.config().self(), lost), unrecorded);
+        failStop(
+                boots.advice()
+                        .entriesMissing(
+                                member.config().self(),
+                                lost.acknowledgedIndex(),
+                                lost.durableIndex()),
+                unrecorded);
     }
 
     /**

@@ -4,7 +4,9 @@ import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
 import io.jangada.node.Stats;
 import io.jangada.node.boot.BootGuard;
-import io.jangada.node.boot.RefusalAdvice;
+import io.jangada.node.internal.advice.Advice;
+import io.jangada.node.internal.advice.GuardWording;
+import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.raft.Status;
 
@@ -51,7 +53,7 @@ public record ReadinessRules(
             return Readiness.notReady(
                     Cause.REFUSED,
                     "this member's data directory is refused as an older or a second copy; "
-                            + RefusalAdvice.readmit(status.self().toString()));
+                            + new Advice(wording()).readmit(wording().id(status.self())));
         }
         if (driver.repairs().state().isHalted()) {
             return Readiness.notReady(
@@ -91,9 +93,13 @@ public record ReadinessRules(
         return Readiness.READY;
     }
 
+    private Wording wording() {
+        return GuardWording.of(guard);
+    }
+
     private Readiness noLeader(String wait) {
         PeerCodecs peers = codecs.codecs();
-        String conflict = peers == null ? null : peers.describeConflict();
+        String conflict = peers == null ? null : peers.describeConflict(wording());
         return Readiness.notReady(
                 Cause.NO_LEADER, conflict == null ? wait : conflict + "; " + wait);
     }
@@ -102,7 +108,9 @@ public record ReadinessRules(
         String wait =
                 status.leader() == null && guard != null && !guard.refusedPeers().isEmpty()
                         ? "no leader is known, and the data directories of the members %s are refused; %s"
-                                .formatted(guard.refusedPeers(), RefusalAdvice.MAJORITY)
+                                .formatted(
+                                        wording().ids(guard.refusedPeers()),
+                                        new Advice(wording()).majority())
                         : describeProgress(status, stats.get());
         int damaged = driver.repairs().damagedCount();
         return damaged == 0

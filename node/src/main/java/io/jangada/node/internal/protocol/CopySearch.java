@@ -1,5 +1,6 @@
 package io.jangada.node.internal.protocol;
 
+import io.jangada.node.internal.advice.ServerWording;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.internal.wire.RepairMessage.Availability;
@@ -145,7 +146,8 @@ final class CopySearch {
         long index = attempt.entry.index();
         if (isStuck() && !timers.isRunning(RuleTimer.REPAIR_WARNING)) {
             timers.start(RuleTimer.REPAIR_WARNING, WARNING_INTERVAL_NANOS);
-            state.warn(attempt.describe(others()) + "; still asking");
+            state.warn(
+                    attempt.report(others()).describe(ServerWording.INSTANCE) + "; still asking");
         }
         if (index <= status.lastApplied()) {
             state.emit(new ProtocolOutput.CompactPast(damaged.lastUpTo(status.lastApplied())));
@@ -182,7 +184,7 @@ final class CopySearch {
                     Collections.disjoint(others(), peers.incapable())
                             ? "; put back an intact file, or restore the cluster from a backup"
                             : "; start the member again, so that the leader resends the entry";
-            state.emit(new ProtocolOutput.GiveUp(attempt.describe(others()) + advice));
+            state.emit(new ProtocolOutput.GiveUp(attempt.report(others()), advice));
         }
     }
 

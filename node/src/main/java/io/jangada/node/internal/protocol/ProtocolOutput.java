@@ -61,7 +61,7 @@ public sealed interface ProtocolOutput {
     record NeedSnapshot(long index) implements Repair {}
 
     /** Stop the member, because no copy exists. */
-    record GiveUp(String reason) implements Repair {}
+    record GiveUp(MissingCopy missing, String advice) implements Repair {}
 
     /**
      * What to do about a damaged state until the next review.

@@ -6,8 +6,8 @@ import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
 import java.util.Locale;
+import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -67,18 +67,17 @@ final class RepairAttempt {
     }
 
     /** Names the entry and what each of {@code peers} has of it. */
-    String describe(SortedSet<ServerId> peers) {
-        StringJoiner others = new StringJoiner(", ").setEmptyValue("there is no other member");
+    MissingCopy report(SortedSet<ServerId> peers) {
+        SortedMap<ServerId, String> answers = new TreeMap<>();
         for (ServerId peer : peers) {
             Response response = responses.get(peer);
             String said =
                     response == null
                             ? "no response"
                             : response.availability.name().toLowerCase(Locale.ROOT);
-            others.add("member " + peer + ": " + said);
+            answers.put(peer, said);
         }
-        return "log entry %d of term %d is damaged (%s), and no intact copy was found (%s)"
-                .formatted(entry.index(), entry.term(), entry.where(), others);
+        return new MissingCopy(entry.index(), entry.term(), entry.where(), answers);
     }
 
     void transcribe(StateCodec codec) {

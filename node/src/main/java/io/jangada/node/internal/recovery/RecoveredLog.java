@@ -1,5 +1,6 @@
 package io.jangada.node.internal.recovery;
 
+import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.wal.WalBase;
 import io.jangada.node.storage.DamagedEntry;
@@ -108,7 +109,10 @@ public final class RecoveredLog {
             return Codec.decodeMembers(bytes);
         } catch (Malformed malformed) {
             throw new RecoveryException(
-                    where + ": malformed cluster configuration: " + malformed.getMessage());
+                    new StartRefusal.LostLog(
+                            where
+                                    + ": malformed cluster configuration: "
+                                    + malformed.getMessage()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.recovery;
 
+import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
@@ -81,13 +82,21 @@ public final class RecoveryReader {
                 forcedCluster != null && forcedCluster.previousClusterId() == expected.clusterId();
         if (found.clusterId() != expected.clusterId() && !wasForcedFrom) {
             throw new RecoveryException(
-                    "%s: the directory belongs to cluster %x, not %x"
-                            .formatted(IdentityFile.FILE, found.clusterId(), expected.clusterId()));
+                    new StartRefusal.OtherIdentity(
+                            "%s: the directory belongs to cluster %x, not %x"
+                                    .formatted(
+                                            IdentityFile.FILE,
+                                            found.clusterId(),
+                                            expected.clusterId())));
         }
         if (!found.memberId().equals(expected.memberId())) {
             throw new RecoveryException(
-                    "%s: the directory belongs to member %s, not %s"
-                            .formatted(IdentityFile.FILE, found.memberId(), expected.memberId()));
+                    new StartRefusal.OtherIdentity(
+                            "%s: the directory belongs to member %s, not %s"
+                                    .formatted(
+                                            IdentityFile.FILE,
+                                            found.memberId(),
+                                            expected.memberId())));
         }
         if (!found.initialCluster().equals(expected.initialCluster())) {
             findings.add(
@@ -103,10 +112,7 @@ public final class RecoveryReader {
     public void requireNoInterruptedForce() throws RecoveryException {
         ForcedClusterRecord forcedCluster = identity().content().forcedCluster();
         if (forcedCluster != null && !forcedCluster.completed()) {
-            throw new RecoveryException(
-                    IdentityFile.FILE
-                            + ": converting this member into a new single-member cluster was"
-                            + " interrupted; start it once more with --force-new-cluster");
+            throw new RecoveryException(new StartRefusal.InterruptedForce());
         }
     }
 
@@ -114,15 +120,22 @@ public final class RecoveryReader {
             throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
         if (!files.contains(VoteFile.FILE)) {
             throw new RecoveryException(
-                    VoteFile.FILE + ": the file is missing, so the term and vote are lost");
+                    new StartRefusal.LostLog(
+                            VoteFile.FILE
+                                    + ": the file is missing, so the term and vote are lost"));
         }
         MetadataBlock block = readBestCopy(VoteFile.FILE, MetadataBlock.Kind.VOTE);
         if (!block.storageId().equals(storageId())) {
-            throw new RecoveryException(VoteFile.FILE + ": the file belongs to another member");
+            throw new RecoveryException(
+                    new StartRefusal.MixedFiles(
+                            VoteFile.FILE + ": the file belongs to another member"));
         }
         if (block.body().limit() != VoteFile.Content.BYTES) {
             throw new RecoveryException(
-                    VoteFile.FILE + ": the contents do not match format " + block.version());
+                    new StartRefusal.Unusable(
+                            VoteFile.FILE
+                                    + ": the contents do not match format "
+                                    + block.version()));
         }
         voteBlock = block;
     }
@@ -148,10 +161,12 @@ public final class RecoveryReader {
                                 && (alone || snapshotInventory().newestManifest != null));
         if (machine != null && machine.index() > 0 && neverApplied) {
             throw new RecoveryException(
-                    "the state machine has stored the entries up to index "
-                            + machine.index()
-                            + ", but this directory is new or newly restored; delete the state"
-                            + " machine's data, or use the directory that belongs to it");
+                    new StartRefusal.MachineMismatch(
+                            "the state machine has stored the entries up to index "
+                                    + machine.index()
+                                    + ", but this directory is new or newly restored; delete the"
+                                    + " state machine's data, or use the directory that belongs to"
+                                    + " it"));
         }
     }
 
@@ -190,7 +205,8 @@ public final class RecoveryReader {
                 throw refusal == null ? atHole : refusal;
             }
             throw new RecoveryException(
-                    hole.where() + ": corrupt in one read and intact in the next");
+                    new StartRefusal.LostLog(
+                            hole.where() + ": corrupt in one read and intact in the next"));
         }
         if (refusal != null) {
             throw refusal;
@@ -225,13 +241,15 @@ public final class RecoveryReader {
     public void requireNoRollback() throws RecoveryException {
         if (voteBlock != null && voteBlock.sequence() < replay().voteSequence()) {
             throw new RecoveryException(
-                    VoteFile.FILE
-                            + ": the file is older than the write-ahead log, so the latest term and"
-                            + " vote are lost");
+                    new StartRefusal.MixedFiles(
+                            VoteFile.FILE
+                                    + ": the file is older than the write-ahead log, so the latest"
+                                    + " term and vote are lost"));
         }
         if (identity().content().identity().bootEpoch() < replay().bootEpoch()) {
             throw new RecoveryException(
-                    IdentityFile.FILE + ": the file is older than the write-ahead log");
+                    new StartRefusal.MixedFiles(
+                            IdentityFile.FILE + ": the file is older than the write-ahead log"));
         }
     }
 
@@ -259,7 +277,12 @@ public final class RecoveryReader {
         if (source == RecoverySource.REFUSE) {
             String missing = machineBehind == null ? "the file" : "the state machine's data";
             throw new RecoveryException(
-                    why + "; put " + missing + " back, or restore the directory from a backup");
+                    gap(
+                            machineBehind != null,
+                            why
+                                    + "; put "
+                                    + missing
+                                    + " back, or restore the directory from a backup"));
         }
         lostSnapshot =
                 Stream.of(snapshotInventory().newestManifest, snapshotInventory().setAsideManifest)
@@ -271,13 +294,21 @@ public final class RecoveryReader {
         if (log.resendFrom() <= log.lastIndex()
                 || log.damagedEntries().stream().anyMatch(DamagedEntry::mayBeConfiguration)) {
             throw new RecoveryException(
-                    why
-                            + ", and its entries from index "
-                            + log.suspectFrom()
-                            + " on may be corrupt");
+                    gap(
+                            machineBehind != null,
+                            why
+                                    + ", and its entries from index "
+                                    + log.suspectFrom()
+                                    + " on may be corrupt"));
         }
         findings.add(Finding.Effect.AWAITED, why + "; a snapshot from another member is awaited");
         return source;
+    }
+
+    private static StartRefusal gap(boolean machineIsBehind, String what) {
+        return machineIsBehind
+                ? new StartRefusal.MachineMismatch(what)
+                : new StartRefusal.Unusable(what);
     }
 
     /** Null unless the state machine lacks entries that a checkpoint relies on. */
@@ -364,19 +395,21 @@ public final class RecoveryReader {
         DualCopyFile copies = DualCopyFile.read(disk, file, kind);
         if (copies.best() == null) {
             throw new RecoveryException(
-                    file
-                            + " at offsets 0 and "
-                            + MetadataBlock.BYTES
-                            + ": both copies are corrupt");
+                    new StartRefusal.Unusable(
+                            file
+                                    + " at offsets 0 and "
+                                    + MetadataBlock.BYTES
+                                    + ": both copies are corrupt"));
         }
         // A shorter file has lost its second copy, which is rewritten like a corrupt one.
         if (disk.size(file) > DualCopyFile.BYTES) {
             throw new RecoveryException(
-                    file
-                            + ": the file has "
-                            + disk.size(file)
-                            + " bytes, expected "
-                            + DualCopyFile.BYTES);
+                    new StartRefusal.Unusable(
+                            file
+                                    + ": the file has "
+                                    + disk.size(file)
+                                    + " bytes, expected "
+                                    + DualCopyFile.BYTES));
         }
         if (copies.hasCorruptCopy()) {
             int at = (1 - copies.best().copy()) * MetadataBlock.BYTES;

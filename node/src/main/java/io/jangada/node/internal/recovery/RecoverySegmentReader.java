@@ -1,5 +1,6 @@
 package io.jangada.node.internal.recovery;
 
+import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FileWindow;
 import io.jangada.node.internal.disk.FindingCollector;
@@ -98,9 +99,10 @@ public final class RecoverySegmentReader {
         // Compaction may delete all records before the first batch of a new segment is durable.
         if (replay.durableWatermark() > replay.lastOrdinal()) {
             throw new RecoveryException(
-                    "a segment is missing: the write-ahead log has no records, but record "
-                            + replay.durableWatermark()
-                            + " had been fsynced");
+                    new StartRefusal.LostLog(
+                            "a segment is missing: the write-ahead log has no records, but record "
+                                    + replay.durableWatermark()
+                                    + " had been fsynced"));
         }
         return new WalReplayer.ReplayedTail(replay.position(), List.of(), -1);
     }
@@ -130,7 +132,8 @@ public final class RecoverySegmentReader {
         long next = last != null ? last.segment.number + 1 : first > 0 ? first : registered;
         for (long number = Math.min(next, registered); number <= registered; number++) {
             if (registered != 0 && !files.contains(FileLayout.segmentFile(number))) {
-                throw new RecoveryException(FileLayout.segmentFile(number) + " is missing");
+                throw new RecoveryException(
+                        new StartRefusal.LostLog(FileLayout.segmentFile(number) + " is missing"));
             }
         }
     }
@@ -206,21 +209,23 @@ public final class RecoverySegmentReader {
     private static void requireReadable(WalSegmentScan scan) throws RecoveryException {
         if (scan.hasUnreadableIdentifiersAndRecords()) {
             throw new RecoveryException(
-                    scan.segment.file
-                            + ": blocks of both identifiers and records cannot be read, so the end"
-                            + " of the log is unknown");
+                    new StartRefusal.LostLog(
+                            scan.segment.file
+                                    + ": blocks of both identifiers and records cannot be read, so"
+                                    + " the end of the log is unknown"));
         }
     }
 
     private static void requireFullSize(WalSegment segment, long size) throws RecoveryException {
         if (size != segment.bytes) {
             throw new RecoveryException(
-                    segment.file
-                            + " at offset "
-                            + size
-                            + ": the file ends here, but should have "
-                            + segment.bytes
-                            + " bytes");
+                    new StartRefusal.LostLog(
+                            segment.file
+                                    + " at offset "
+                                    + size
+                                    + ": the file ends here, but should have "
+                                    + segment.bytes
+                                    + " bytes"));
         }
     }
 

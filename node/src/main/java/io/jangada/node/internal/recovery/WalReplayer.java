@@ -2,6 +2,7 @@ package io.jangada.node.internal.recovery;
 
 import static io.jangada.node.internal.recovery.KeptRecord.UNKNOWN_CHAIN;
 
+import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.RecoveryException;
@@ -184,7 +185,9 @@ public final class WalReplayer {
                     "its identifier is missing, but the record is intact");
         } else if (!identifier.describes(header)) {
             throw new RecoveryException(
-                    describe(scan, ordinal) + ": its identifier describes a different record");
+                    new StartRefusal.LostLog(
+                            describe(scan, ordinal)
+                                    + ": its identifier describes a different record"));
         }
         chain = FileLayout.chain(header.crc(), found.payloadCrc());
 
@@ -306,7 +309,9 @@ public final class WalReplayer {
     }
 
     private static RecoveryException notReplayable(String where) {
-        return new RecoveryException(where + ": corrupt or missing, although it had been fsynced");
+        return new RecoveryException(
+                new StartRefusal.LostLog(
+                        where + ": corrupt or missing, although it had been fsynced"));
     }
 
     /**
@@ -339,9 +344,10 @@ public final class WalReplayer {
     private void apply(WalSegmentScan scan, KeptRecord kept) throws RecoveryException {
         if (!log.apply(kept)) {
             throw new RecoveryException(
-                    describe(scan, kept.ordinal())
-                            + ": does not continue a log that ends at index "
-                            + log.lastIndex());
+                    new StartRefusal.LostLog(
+                            describe(scan, kept.ordinal())
+                                    + ": does not continue a log that ends at index "
+                                    + log.lastIndex()));
         }
         if (kept.type() == WalRecordType.MARK) {
             bootEpoch = Math.max(bootEpoch, kept.term());

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.recovery;
 
+import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FileWindow;
 import io.jangada.node.internal.disk.MetadataBlock;
@@ -114,11 +115,15 @@ public final class WalSegmentScan {
             throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
         MetadataBlock block = MetadataBlock.read(disk, file, MetadataBlock.Kind.SEGMENT, 0);
         if (block == null) {
-            throw new RecoveryException(file + " at offset 0: the segment header is corrupt");
+            throw new RecoveryException(
+                    new StartRefusal.LostLog(file + " at offset 0: the segment header is corrupt"));
         }
         if (!block.storageId().equals(storageId) || block.sequence() != number) {
             throw new RecoveryException(
-                    file + " at offset 0: the segment header belongs to another file or member");
+                    new StartRefusal.MixedFiles(
+                            file
+                                    + " at offset 0: the segment header belongs to another file or"
+                                    + " member"));
         }
         return new WalSegment(file, number, block.body().getInt(0), block.body().getInt(4));
     }

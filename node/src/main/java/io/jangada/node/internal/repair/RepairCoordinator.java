@@ -1,5 +1,6 @@
 package io.jangada.node.internal.repair;
 
+import io.jangada.node.internal.advice.GuardWording;
 import io.jangada.node.internal.apply.CommitDispatcher;
 import io.jangada.node.internal.apply.PatchMailbox;
 import io.jangada.node.internal.context.MemberContext;
@@ -117,8 +118,10 @@ public final class RepairCoordinator {
             case ProtocolOutput.CompactPast(long index) -> snapshots.compactPast(index, now);
             case ProtocolOutput.NeedSnapshot(long index) -> neededByLog = index;
             case ProtocolOutput.ReplaceState plan -> state.execute(plan);
-            case ProtocolOutput.GiveUp(String reason) ->
-                    member.inbox().report(new DriverInbox.FatalError(reason, null));
+            case ProtocolOutput.GiveUp(var missing, String advice) -> {
+                String reason = missing.describe(GuardWording.of(member.transport().bootGuard()));
+                member.inbox().report(new DriverInbox.FatalError(reason + advice, null));
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.wal;
 
+import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
@@ -181,7 +182,8 @@ public final class IdentityFile {
                     };
             if (length < 0 || body.limit() - PLAIN_BYTES - rest != length) {
                 throw new RecoveryException(
-                        FILE + ": the contents do not match format " + block.version());
+                        new StartRefusal.Unusable(
+                                FILE + ": the contents do not match format " + block.version()));
             }
             byte[] text = new byte[length];
             body.get(PLAIN_BYTES, text);

@@ -3,6 +3,7 @@ package io.jangada.node.internal.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.node.internal.advice.ServerWording;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
@@ -63,8 +64,9 @@ final class PeerCodecsTest {
         codecs.onConflict(SECOND, other);
         codecs.onConflict(THIRD, other);
         codecs.onAdvertised(SECOND, NEW);
-        assertThat(codecs.describeConflict()).endsWith("\"order\", but member 3 has \"other\"");
+        assertThat(codecs.describeConflict(ServerWording.INSTANCE))
+                .endsWith("\"order\", but member 3 has \"other\"");
         members = members.without(THIRD);
-        assertThat(codecs.describeConflict()).isNull();
+        assertThat(codecs.describeConflict(ServerWording.INSTANCE)).isNull();
     }
 }

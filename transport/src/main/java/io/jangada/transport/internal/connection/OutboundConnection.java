@@ -463,7 +463,7 @@ public final class OutboundConnection {
             return; // A lost host ends thousands of streams, just before their elections.
         }
         String reason = describeFailure(status, current.address);
-        String where = peer + " at " + current + ", " + type + ": ";
+        String where = helloExchange.wording().id(peer) + " at " + current + ", " + type + ": ";
         if (isOutOfMemory(status.getCause())) {
             // gRPC has swallowed the error. Logging it as the cause makes a server stop.
             LOG.log(
@@ -476,7 +476,10 @@ public final class OutboundConnection {
             LOG.log(Level.DEBUG, "refused by peer " + where + reason);
         } else if (refused) {
             warnOfLastingFailure(
-                    reason, "refused by peer " + where + HandshakeErrors.forRefused(reason));
+                    reason,
+                    "refused by peer "
+                            + where
+                            + HandshakeErrors.forRefused(reason, helloExchange.wording()));
         } else if (current.accepted) {
             LOG.log(routineLevel(), "lost the connection to peer " + where + reason);
         } else if (isUntrustedCertificate(status)) {
@@ -500,7 +503,7 @@ public final class OutboundConnection {
     /** All connections to the peer fail alike, so one line stands for them. */
     private void warnOfLastingFailure(String reason, String line) {
         if (warnings.tryReport(peer + ": " + reason)) {
-            LOG.log(Level.WARNING, loops.sockets().logPrefix() + helloExchange.reword(line));
+            LOG.log(Level.WARNING, loops.sockets().logPrefix() + line);
         }
     }
 

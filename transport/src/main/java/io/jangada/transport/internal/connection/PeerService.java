@@ -257,8 +257,8 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
                     "refused the peer at %s: %s"
                             .formatted(
                                     address(call),
-                                    helloExchange.reword(
-                                            HandshakeErrors.forRefuser(refused.description()))));
+                                    HandshakeErrors.forRefuser(
+                                            refused.description(), helloExchange.wording())));
         }
         helloExchange.founding().addTo(trailers);
         if (refused.removed()) {

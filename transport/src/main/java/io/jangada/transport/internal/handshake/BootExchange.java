@@ -10,6 +10,9 @@ import io.jangada.node.boot.LogPosition;
 import io.jangada.node.boot.Readmission;
 import io.jangada.node.boot.RefusalAdvice;
 import io.jangada.node.boot.Ruling;
+import io.jangada.node.internal.advice.Advice;
+import io.jangada.node.internal.advice.GuardWording;
+import io.jangada.node.internal.advice.Wording;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
@@ -23,14 +26,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 
 /**
  * Carries the {@link BootGuard}'s claims in hellos, and its rulings in trailers. Unless both
  * members have a guard, there is no claim and every hello passes. Thread-safe.
  */
-public record BootExchange(
-        ServerId self, @Nullable BootGuard guard, UnaryOperator<String> wording) {
+public record BootExchange(ServerId self, @Nullable BootGuard guard, String logPrefix) {
     private static final System.Logger LOG = System.getLogger(BootExchange.class.getName());
 
     private static final Metadata.Key<byte[]> RULING_TRAILER =
@@ -160,27 +161,28 @@ public record BootExchange(
             return;
         }
         boolean changed = guard.onRuling(ruling);
+        Wording wording = GuardWording.of(guard);
         if (ruling instanceof Ruling.Refused refused) {
             if (guard.mustStop(refused)) {
                 receiver.incarnationRefused(by);
             } else if (changed) {
                 LOG.log(
                         Level.ERROR,
-                        wording.apply(
-                                ("member %s refuses this member's data directory: %s. This member"
+                        logPrefix
+                                + ("member %s refuses this member's data directory: %s. This member"
                                                 + " neither votes nor serves clients; %s")
                                         .formatted(
-                                                by,
+                                                wording.id(by),
                                                 RefusalAdvice.evidence(refused.cause()),
-                                                RefusalAdvice.readmit(self.toString()))));
+                                                new Advice(wording).readmit(wording.id(self))));
             }
         } else if (changed) {
             LOG.log(
                     Level.INFO,
-                    wording.apply(
-                            "this member was re-admitted, and votes again once its log has reached"
-                                    + " index "
-                                    + guard.catchUpPosition().index()));
+                    logPrefix
+                            + "this member was re-admitted, and votes again once its log has"
+                            + " reached index "
+                            + guard.catchUpPosition().index());
         }
     }
 

@@ -4,8 +4,10 @@ import io.grpc.Metadata;
 import io.jangada.node.boot.BootClaim;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.FoundingGuard;
-import io.jangada.node.boot.RefusalAdvice;
 import io.jangada.node.boot.Ruling;
+import io.jangada.node.internal.advice.Advice;
+import io.jangada.node.internal.advice.GuardWording;
+import io.jangada.node.internal.advice.Wording;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
 import io.jangada.transport.internal.codec.PeerProtocol;
@@ -19,7 +21,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /**
  * Tells the {@link FoundingGuard} how the hellos of the control connections were answered, and logs
@@ -37,7 +38,6 @@ public final class FoundingExchange {
 
     private final @Nullable BootGuard guard;
     private final PeerDirectory peers;
-    private final UnaryOperator<String> wording;
     private final RateLimitedLog errors =
             new RateLimitedLog(
                     System.getLogger(FoundingExchange.class.getName()),
@@ -52,9 +52,7 @@ public final class FoundingExchange {
 
     private volatile boolean refusalLogged;
 
-    FoundingExchange(
-            @Nullable BootGuard guard, PeerDirectory peers, UnaryOperator<String> wording) {
-        this.wording = wording;
+    FoundingExchange(@Nullable BootGuard guard, PeerDirectory peers) {
         this.guard = guard;
         this.peers = peers;
     }
@@ -94,7 +92,7 @@ public final class FoundingExchange {
             ServerId caller = new ServerId(hello.from());
             guard.founding().onCalledByOtherCluster(caller);
             logRefusal(guard.founding());
-            logError(RefusalAdvice.twoHistories(caller + " at " + advertised));
+            logTwoHistories(caller, advertised);
         }
         if (!hasEmptyLog()) {
             return;
@@ -186,9 +184,7 @@ public final class FoundingExchange {
     /** Reports that the data at the address of {@code peer} does not stem from this member's. */
     void onOtherHistory(ServerId peer) {
         if (guard != null && !hasEmptyLog()) {
-            logError(
-                    RefusalAdvice.twoHistories(
-                            peer + " at " + peers.all().getOrDefault(peer, List.of())));
+            logTwoHistories(peer, peers.all().getOrDefault(peer, List.of()));
         }
     }
 
@@ -207,7 +203,12 @@ public final class FoundingExchange {
         }
     }
 
+    private void logTwoHistories(ServerId peer, List<Address> addresses) {
+        Wording wording = GuardWording.of(guard);
+        logError(new Advice(wording).twoHistories(wording.id(peer) + " at " + addresses));
+    }
+
     private void logError(String advice) {
-        errors.warn(wording.apply(advice));
+        errors.warn(peers.logPrefix() + advice);
     }
 }

@@ -3,9 +3,12 @@ package io.jangada.transport.internal.handshake;
 import io.jangada.node.PeerHandshake;
 import io.jangada.node.boot.RefusalAdvice;
 import io.jangada.node.boot.Ruling;
+import io.jangada.node.internal.advice.Advice;
+import io.jangada.node.internal.advice.Wording;
 import io.jangada.raft.ServerId;
 
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,7 +25,7 @@ public final class HandshakeErrors {
     private static final String DIFFERS = " differs: this member has (.*), the peer says (.*)";
 
     private static final Pattern INCARNATION =
-            Pattern.compile("incarnation of member (\\p{XDigit}+)" + DIFFERS);
+            Pattern.compile("incarnation of member (?<id>\\p{XDigit}+)" + DIFFERS);
 
     private static final Pattern OTHER_CLUSTER =
             Pattern.compile("(?:cluster id|initial cluster)" + DIFFERS);
@@ -37,9 +40,15 @@ public final class HandshakeErrors {
     private static final Pattern REMOVED_AT =
             Pattern.compile(".* \\(as of committed index ([0-9]{1,18})\\)");
 
-    /** Both texts are replacement strings for the groups of {@code description}. */
-    private record Kind(Pattern description, String forRefused, String nextStep) {
-        Kind(String description, String forRefused, String nextStep) {
+    private static final Pattern WIRE_ID = Pattern.compile("\\b[0-9a-f]{1,16}\\b");
+
+    /**
+     * Both texts are replacement strings for the groups of {@code description}. The groups that
+     * have a name hold member ids.
+     */
+    private record Kind(
+            Pattern description, String forRefused, Function<Wording, String> nextStep) {
+        Kind(String description, String forRefused, Function<Wording, String> nextStep) {
             this(Pattern.compile(description), forRefused, nextStep);
         }
     }
@@ -49,57 +58,84 @@ public final class HandshakeErrors {
                     new Kind(
                             "cluster id" + DIFFERS,
                             "cluster id differs: this member has $2, the peer has $1",
-                            "the two belong to different clusters: check the peer URLs and the data"
-                                    + " directories, and give all members of a new cluster the same"
-                                    + " --initial-cluster and --initial-cluster-token"),
+                            wording ->
+                                    "the two belong to different clusters: check the peer URLs and"
+                                            + " the data directories, and give all members of a new"
+                                            + " cluster the same "
+                                            + wording.memberListSetting()
+                                            + " and "
+                                            + wording.clusterNameSetting()),
                     new Kind(
                             "initial cluster" + DIFFERS,
                             "initial cluster differs: this member has $2, the peer has $1",
-                            "give all members of a new cluster the same --initial-cluster"),
+                            wording ->
+                                    "give all members of a new cluster the same "
+                                            + wording.memberListSetting()),
                     new Kind(
                             "protocol version" + DIFFERS,
                             "protocol version differs: this member has $2, the peer has $1",
-                            "upgrade the member with the lower version"),
+                            wording -> "upgrade the member with the lower version"),
                     new Kind(
                             "command codec" + DIFFERS,
                             "command codec differs: this member has $2, the peer has $1",
-                            "start all members with state machines whose codecs have one name"),
+                            wording ->
+                                    "start all members with state machines whose codecs have one"
+                                            + " name"),
                     new Kind(
                             INCARNATION,
                             "the peer knows this member with another data directory"
                                     + " (incarnation $2, now $3)",
-                            "member $1 has lost its data: start it on its original data directory,"
-                                + " re-admit it with \"jangada member readmit $1\" and restart it,"
-                                + " or remove it (member remove $1) and add it again; "
-                                    + RefusalAdvice.MAJORITY),
+                            wording ->
+                                    ("member $1 has lost its data: start it on its original data"
+                                         + " directory, re-admit it with \"%s\" and restart it, or"
+                                         + " %s; %s")
+                                            .formatted(
+                                                    wording.readmitCommand("$1"),
+                                                    wording.replace("$1", false),
+                                                    new Advice(wording).majority())),
                     new Kind(
-                            "the data directory of member (\\p{XDigit}+) is refused: (.*)",
+                            "the data directory of member (?<id>\\p{XDigit}+) is refused: (.*)",
                             "this member's data directory is refused: $2",
-                            RefusalAdvice.readmit("$1")),
+                            wording -> new Advice(wording).readmit("$1")),
                     new Kind(
-                            "member id differs: this member is (.*), the peer looks for (.*)",
+                            "member id differs: this member is (?<id>.*), the peer looks for"
+                                    + " (?<sought>.*)",
                             "member id differs: this member looks for $2, but the peer is $1",
-                            "member $1 listens at the peer URL of member $2: correct the URL"
-                                    + " (member update), or remove member $2 if it was replaced"),
+                            wording ->
+                                    "member $1 listens at the peer URL of member $2: correct the"
+                                            + " URL ("
+                                            + wording.updateAddressCommand()
+                                            + "), or remove member $2 if it was replaced"),
                     new Kind(
-                            "member id is unknown: this member knows (.*), the peer says (.*)",
+                            "member id is unknown: this member knows (?<known>.*), the peer says"
+                                    + " (?<id>.*)",
                             "the peer does not know this member ($2), only [$1]",
-                            "this ends when both have caught up; if it lasts, check that member $2"
-                                    + " is in the member list, with a reachable peer URL"),
+                            wording ->
+                                    "this ends when both have caught up; if it lasts, check that"
+                                        + " member $2 is in the member list, with a reachable peer"
+                                        + " URL"),
                     new Kind(
-                            "the certificate of (.*) is not for a host where member (.*) is"
+                            "the certificate of (.*) is not for a host where member (?<id>.*) is"
                                     + " reached",
                             "this member's certificate ($1) is not for the host of its peer URLs",
-                            "give member $2 a peer certificate that names that host, or correct its"
-                                    + " peer URLs (member update)"),
+                            wording ->
+                                    "give member $2 a peer certificate that names that host"
+                                            + (wording.canUpdateAddress()
+                                                    ? ", or correct its peer URLs ("
+                                                            + wording.updateAddressCommand()
+                                                            + ")"
+                                                    : "")),
                     new Kind(
-                            "(member \\p{XDigit}+ is too (?:old|new): .*)",
-                            "$1",
-                            "see docs/upgrade.md"),
+                            "member (?<id>\\p{XDigit}+) is too (?:old|new): .*",
+                            "$0",
+                            wording -> "see docs/upgrade.md"),
                     new Kind(
-                            "member (\\p{XDigit}+) was removed from the cluster.*",
+                            "member (?<id>\\p{XDigit}+) was removed from the cluster.*",
                             "the peer reports that this member was removed from the cluster",
-                            "if the member list no longer has $1, stop that member"));
+                            wording -> "if the member list no longer has $1, stop that member"));
+
+    /** Any other description names at most the member that it starts with. */
+    private static final Pattern OTHER_KIND = Pattern.compile("member (?<id>\\p{XDigit}+) .*");
 
     private HandshakeErrors() {}
 
@@ -144,24 +180,41 @@ public final class HandshakeErrors {
     }
 
     /** The message for the log of the member that refuses. */
-    public static String forRefuser(String description) {
-        return explain(description, kind -> "$0", "%s");
+    public static String forRefuser(String description, Wording wording) {
+        return explain(description, wording, kind -> "$0", "%s");
     }
 
     /** The message for the log of the member that was refused. */
-    public static String forRefused(String description) {
-        return explain(description, Kind::forRefused, "the peer answered \"%s\"");
+    public static String forRefused(String description, Wording wording) {
+        return explain(description, wording, Kind::forRefused, "the peer answered \"%s\"");
     }
 
     private static String explain(
-            String description, Function<Kind, String> cause, String formatOfUnknown) {
+            String description,
+            Wording wording,
+            Function<Kind, String> cause,
+            String formatOfUnknown) {
         String line = RateLimitedLog.sanitize(description);
         for (Kind kind : KINDS) {
             Matcher matcher = kind.description().matcher(line);
             if (matcher.matches()) {
-                return matcher.replaceFirst(cause.apply(kind) + "; " + kind.nextStep());
+                String explanation = cause.apply(kind) + "; " + kind.nextStep().apply(wording);
+                return matcher.reset(withIds(matcher, wording)).replaceFirst(explanation);
             }
         }
-        return formatOfUnknown.formatted(line);
+        Matcher other = OTHER_KIND.matcher(line);
+        return formatOfUnknown.formatted(other.matches() ? withIds(other, wording) : line);
+    }
+
+    /** The matched description, with the product's ids in place of the wire's hexadecimal ones. */
+    private static String withIds(Matcher match, Wording wording) {
+        StringBuilder text = new StringBuilder(match.group());
+        for (int group : new TreeSet<>(match.namedGroups().values()).reversed()) {
+            String ids =
+                    WIRE_ID.matcher(match.group(group))
+                            .replaceAll(id -> wording.id(Long.parseUnsignedLong(id.group(), 16)));
+            text.replace(match.start(group), match.end(group), ids);
+        }
+        return text.toString();
     }
 }

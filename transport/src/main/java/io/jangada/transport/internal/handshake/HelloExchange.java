@@ -9,6 +9,8 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.boot.BootClaim;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.Ruling;
+import io.jangada.node.internal.advice.GuardWording;
+import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.node.internal.os.OsError;
 import io.jangada.raft.Bytes;
@@ -33,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 
 /**
  * Builds this member's hello, the handshake header of every peer call, and decides whether to
@@ -60,8 +61,6 @@ public final class HelloExchange {
     /** Founders with this cluster token or name may ask for their former cluster. */
     private volatile @Nullable String clusterToken;
 
-    private volatile UnaryOperator<String> wording = UnaryOperator.identity();
-
     /** The member behind this transport; null until the transport starts. */
     private volatile @Nullable Receiver member;
 
@@ -70,9 +69,8 @@ public final class HelloExchange {
             PeerDirectory peers,
             Incarnations incarnations,
             @Nullable BootGuard bootGuard) {
-        UnaryOperator<String> logLine = line -> peers.logPrefix() + reword(line);
-        this.boots = new BootExchange(settings.self(), bootGuard, logLine);
-        this.founding = new FoundingExchange(bootGuard, peers, logLine);
+        this.boots = new BootExchange(settings.self(), bootGuard, peers.logPrefix());
+        this.founding = new FoundingExchange(bootGuard, peers);
         this.settings = settings;
         this.peers = peers;
         this.incarnations = incarnations;
@@ -96,13 +94,9 @@ public final class HelloExchange {
         clusterToken = token;
     }
 
-    public void setWording(UnaryOperator<String> product) {
-        wording = product;
-    }
-
-    /** Makes the advice in a log line name the commands of the product that runs this member. */
-    public String reword(String advice) {
-        return wording.apply(advice);
+    /** The wording of the product that runs this member. */
+    public Wording wording() {
+        return GuardWording.of(boots.guard());
     }
 
     /**
@@ -124,10 +118,8 @@ public final class HelloExchange {
                 && !founding.hasEmptyLog()
                 && peers.configuredIds().stream()
                         .filter(peer -> incarnations.known(peer) != 0)
-                        .anyMatch(
-                                peer ->
-                                        addresses.equals(
-                                                Set.copyOf(peers.configuredAddresses(peer))));
+                        .anyMatch(peer ->
+                                addresses.equals(Set.copyOf(peers.configuredAddresses(peer))));
     }
 
     public BootExchange boots() {
@@ -358,7 +350,12 @@ public final class HelloExchange {
         return own == null
                 ? null
                 : VersionHandshake.check(
-                        settings.self(), own, new ServerId(hello.from()), versions, applied);
+                        self(),
+                        wording().id(self()),
+                        own,
+                        new ServerId(hello.from()),
+                        versions,
+                        applied);
     }
 
     /**

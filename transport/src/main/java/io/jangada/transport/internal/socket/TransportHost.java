@@ -14,27 +14,16 @@ import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 
 /**
  * What a host gives its transport beyond the public API.
  *
  * @param clusterToken the token or name with which a founder may ask for its former cluster; null
  *     to answer none
- * @param wording rewrites advice for the operators of another product than the server
  */
 public record TransportHost(
-        TransportSockets sockets,
-        Clock clock,
-        LoopTimer timer,
-        @Nullable String clusterToken,
-        UnaryOperator<String> wording) {
+        TransportSockets sockets, Clock clock, LoopTimer timer, @Nullable String clusterToken) {
     private static volatile @Nullable TransportFactory factory;
-
-    public TransportHost(
-            TransportSockets sockets, Clock clock, LoopTimer timer, @Nullable String clusterToken) {
-        this(sockets, clock, timer, clusterToken, UnaryOperator.identity());
-    }
 
     /** The private constructor of {@link GrpcTransport}. */
     public interface TransportFactory {

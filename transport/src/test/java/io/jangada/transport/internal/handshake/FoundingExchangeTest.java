@@ -67,8 +67,7 @@ class FoundingExchangeTest {
                         new PeerDirectory(
                                 TestTransport.settings(2, 1, 1, 1),
                                 TestTransport.WARNINGS,
-                                () -> now),
-                        advice -> advice);
+                                () -> now));
         exchange.begin();
     }
 

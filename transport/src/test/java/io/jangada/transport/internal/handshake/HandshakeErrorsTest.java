@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Metadata;
 import io.jangada.node.PeerHandshake;
+import io.jangada.node.internal.advice.ServerWording;
 import io.jangada.transport.Address;
 import io.jangada.transport.TestTransport;
 import io.jangada.transport.internal.codec.PeerProtocol;
@@ -45,10 +46,10 @@ class HandshakeErrorsTest {
     @Test
     void eachSideNamesItsOwnClusterIdAsThisMember() {
         String description = refusal(hello().setClusterId(0xc2));
-        assertThat(HandshakeErrors.forRefuser(description))
+        assertThat(HandshakeErrors.forRefuser(description, ServerWording.INSTANCE))
                 .startsWith("cluster id differs: this member has c1, the peer says c2; ")
                 .contains("--initial-cluster-token");
-        assertThat(HandshakeErrors.forRefused(description))
+        assertThat(HandshakeErrors.forRefused(description, ServerWording.INSTANCE))
                 .startsWith("cluster id differs: this member has c2, the peer has c1; ")
                 .contains("--initial-cluster-token");
     }
@@ -56,21 +57,26 @@ class HandshakeErrorsTest {
     @Test
     void refusedMemberReadsEveryDifferenceFromItsOwnSide() {
         refuser.remember(TestTransport.id(1), 0x10);
-        assertThat(HandshakeErrors.forRefused(refusal(hello())))
+        assertThat(HandshakeErrors.forRefused(refusal(hello()), ServerWording.INSTANCE))
                 .contains("(incarnation 10, now 11)", "member remove 1");
-        assertThat(HandshakeErrors.forRefused(refusal(hello().setProtocolVersion(1))))
+        assertThat(
+                        HandshakeErrors.forRefused(
+                                refusal(hello().setProtocolVersion(1)), ServerWording.INSTANCE))
                 .contains("this member has 1, the peer has 2; upgrade");
-        assertThat(HandshakeErrors.forRefused(refusal(hello().setInitialCluster("a=$1\\"))))
+        assertThat(
+                        HandshakeErrors.forRefused(
+                                refusal(hello().setInitialCluster("a=$1\\")),
+                                ServerWording.INSTANCE))
                 .contains("this member has a=$1\\, the peer has a=1,b=2; give all");
-        assertThat(HandshakeErrors.forRefused(refusal(hello().setTo(3))))
+        assertThat(HandshakeErrors.forRefused(refusal(hello().setTo(3)), ServerWording.INSTANCE))
                 .contains("this member looks for 3, but the peer is 2; ", "member update");
-        assertThat(HandshakeErrors.forRefused(refusal(hello().setFrom(9))))
+        assertThat(HandshakeErrors.forRefused(refusal(hello().setFrom(9)), ServerWording.INSTANCE))
                 .startsWith("the peer does not know this member (9), only [1]; ");
     }
 
     @Test
     void unknownDescriptionIsQuotedOnOneLine() {
-        assertThat(HandshakeErrors.forRefused("lane 7\nis unknown"))
+        assertThat(HandshakeErrors.forRefused("lane 7\nis unknown", ServerWording.INSTANCE))
                 .isEqualTo("the peer answered \"lane 7?is unknown\"");
     }
 

@@ -8,6 +8,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.grpc.Metadata;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.advice.ServerWording;
 import io.jangada.testing.FreePorts;
 import io.jangada.transport.TestTransport;
 import io.jangada.transport.internal.codec.ConnectionType;
@@ -104,7 +105,7 @@ class HelloVersionsTest {
                 "member 1 is too old: the cluster is at version 2, but release 0.4.0 supports only"
                         + " cluster version 1; start it with a newer release";
         assertThat(verify(helloOfRelease040())).isEqualTo(new HelloExchange.Refused(reason));
-        assertThat(HandshakeErrors.forRefused(reason)).startsWith(reason);
+        assertThat(HandshakeErrors.forRefused(reason, ServerWording.INSTANCE)).startsWith(reason);
         assertThat(callee.unsupported).isEmpty();
     }
 

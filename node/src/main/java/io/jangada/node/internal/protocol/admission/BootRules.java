@@ -7,6 +7,7 @@ import io.jangada.node.boot.LogPosition;
 import io.jangada.node.boot.Readmission;
 import io.jangada.node.boot.ReadmissionPlan;
 import io.jangada.node.boot.Ruling;
+import io.jangada.node.internal.advice.Wording;
 import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
@@ -143,7 +144,8 @@ public record BootRules(
     }
 
     /** Prepares the re-admission of the directory that this member last refused for a peer. */
-    public ReadmissionPlan planReadmission(ServerId peer, @Nullable RefusedDirectory refused) {
+    public ReadmissionPlan planReadmission(
+            ServerId peer, @Nullable RefusedDirectory refused, Wording wording) {
         if (refused == null) { // The command line recognizes this text, and asks other members.
             return new ReadmissionPlan.Rejected(
                     ("member %s has not refused member %s; start that member on the data directory"
@@ -160,9 +162,8 @@ public record BootRules(
         if (!BootLineage.hasCompatibleLog(claim, refused.otherIncarnation())) {
             return new ReadmissionPlan.Rejected(
                     ("the log of member %s may come from another cluster; empty its data directory,"
-                                    + " start it with --initial-cluster-state existing and all"
-                                    + " members in --initial-cluster, and try again")
-                            .formatted(peer));
+                                    + " start it with %s, and try again")
+                            .formatted(peer, wording.joinSettings()));
         }
         Readmission configured = latest.get(peer);
         if (configured != null

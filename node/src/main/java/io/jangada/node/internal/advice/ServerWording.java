@@ -1,0 +1,72 @@
+package io.jangada.node.internal.advice;
+
+/**
+ * Names members in hexadecimal as etcd does, and the server's flags and commands. It is also the
+ * wording of a {@code Node} that an application runs directly.
+ */
+public final class ServerWording implements Wording {
+    public static final Wording INSTANCE = new ServerWording();
+
+    private ServerWording() {}
+
+    @Override
+    public String id(long member) {
+        return Long.toHexString(member);
+    }
+
+    @Override
+    public String storageFile(String name) {
+        return name;
+    }
+
+    @Override
+    public String memberListSetting() {
+        return "--initial-cluster";
+    }
+
+    @Override
+    public String clusterNameSetting() {
+        return "--initial-cluster-token";
+    }
+
+    @Override
+    public String joinSettings() {
+        return "--initial-cluster-state existing and all members in --initial-cluster";
+    }
+
+    @Override
+    public String readmitCommand(String member) {
+        return "jangada member readmit " + member;
+    }
+
+    @Override
+    public String healthyMembers() {
+        return "the healthy members";
+    }
+
+    @Override
+    public String updateAddressCommand() {
+        return "member update";
+    }
+
+    @Override
+    public boolean canUpdateAddress() {
+        return true;
+    }
+
+    @Override
+    public String replace(String member, boolean afterDirectory) {
+        return "remove it (member remove %s) and add it again%s"
+                .formatted(member, afterDirectory ? " with an empty one" : "");
+    }
+
+    @Override
+    public String forceNewCluster(String stopFirst) {
+        return stopFirst + "start the one with the newest data with --force-new-cluster";
+    }
+
+    @Override
+    public String forceAgain() {
+        return "start it once more with --force-new-cluster";
+    }
+}

@@ -1,0 +1,59 @@
+package io.jangada.node.internal.advice;
+
+import io.jangada.raft.ServerId;
+
+import java.util.Collection;
+
+/**
+ * How one product names members, commands and settings to its operators. A parameter {@code member}
+ * is a result of {@link #id}. Implementations are immutable.
+ */
+public interface Wording {
+    String id(long member);
+
+    default String id(ServerId member) {
+        return id(member.value());
+    }
+
+    default String ids(Collection<ServerId> members) {
+        return members.stream().map(this::id).toList().toString();
+    }
+
+    /** A file of the storage, as the operator finds it. */
+    String storageFile(String name);
+
+    /** The setting that lists the founders. */
+    String memberListSetting();
+
+    /** The setting that tells apart clusters with the same founders. */
+    String clusterNameSetting();
+
+    /** Completes "start it with". */
+    String joinSettings();
+
+    String readmitCommand(String member);
+
+    /** Completes "run the command against". */
+    String healthyMembers();
+
+    String updateAddressCommand();
+
+    boolean canUpdateAddress();
+
+    /**
+     * The clause that replaces a member.
+     *
+     * @param afterDirectory whether the sentence has just spoken of the member's lost directory
+     */
+    String replace(String member, boolean afterDirectory);
+
+    /**
+     * The clause that forces a new cluster.
+     *
+     * @param stopFirst the words that tell to stop the members, if the product needs that
+     */
+    String forceNewCluster(String stopFirst);
+
+    /** The clause that completes an interrupted {@link #forceNewCluster}. */
+    String forceAgain();
+}
