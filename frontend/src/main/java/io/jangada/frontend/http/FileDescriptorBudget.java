@@ -7,12 +7,12 @@ import java.lang.management.ManagementFactory;
 /**
  * Divides the process's file descriptors among connections, because a member stops when its
  * write-ahead log or its store cannot open a file. Of the descriptors that were free at the start,
- * files get a quarter, and at least {@link #FILES_MIN}. Clients get two thirds of the rest, and
- * peers one third.
+ * files get a quarter, and at least {@link #FILES_MIN}. Peers get a third of the rest, up to {@link
+ * #PEERS_MAX}, and clients the others.
  */
 public final class FileDescriptorBudget {
     private static final System.Logger LOG = System.getLogger(FileDescriptorBudget.class.getName());
-    private static final int CLIENTS_MAX = 1 << 14;
+    static final int CLIENTS_MAX = 1 << 14;
     private static final int PEERS_MAX = 1000;
     private static final int CONNECTIONS_MIN = 16;
 
@@ -58,11 +58,15 @@ public final class FileDescriptorBudget {
     }
 
     static long clientShare(long free) {
-        return 2 * peerShare(free);
+        return socketShare(free) - peerShare(free);
     }
 
     static long peerShare(long free) {
+        return Math.min(socketShare(free) / 3, PEERS_MAX);
+    }
+
+    private static long socketShare(long free) {
         long sockets = free - Math.max(FILES_MIN, free / 4);
-        return Math.max(sockets, Math.min(SOCKETS_MIN, free / 2)) / 3;
+        return Math.max(sockets, Math.min(SOCKETS_MIN, free / 2));
     }
 }

@@ -183,7 +183,10 @@ public final class HttpServer implements AutoCloseable {
                     System.Logger.Level.WARNING,
                     "closing new client connections, because the limit of "
                             + settings.connectionsMax()
-                            + " open connections is reached");
+                            + " open connections is reached"
+                            + (settings.connectionsMax() < FileDescriptorBudget.CLIENTS_MAX
+                                    ? "; raise ulimit -n"
+                                    : ""));
         }
         return true;
     }

@@ -17,7 +17,7 @@ final class FileDescriptorBudgetTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"100, 32, 16", "900, 216, 108", "4000, 2000, 1000"})
+    @CsvSource({"100, 34, 16", "900, 216, 108", "4000, 2000, 1000", "16000, 11000, 1000"})
     void dividesTheRestBetweenClientsAndPeers(long free, long clients, long peers) {
         assertThat(clientShare(free)).isEqualTo(clients);
         assertThat(peerShare(free)).isEqualTo(peers);
