@@ -16,6 +16,9 @@ public final class ExchangeCallContext extends CallContext {
     private final HttpExchange exchange;
     private final boolean json;
 
+    /** Known before the exchange drops its headers. A race only repeats the guess. */
+    private @Nullable ClientKind clientKind;
+
     /**
      * @param json whether the call came through the JSON gateway
      */
@@ -62,7 +65,12 @@ public final class ExchangeCallContext extends CallContext {
 
     @Override
     public ClientKind clientKind() {
-        return json ? ClientKind.OTHER : ClientKind.of(exchange);
+        ClientKind kind = clientKind;
+        if (kind == null) {
+            kind = json ? ClientKind.OTHER : ClientKind.of(exchange);
+            clientKind = kind;
+        }
+        return kind;
     }
 
     @Override

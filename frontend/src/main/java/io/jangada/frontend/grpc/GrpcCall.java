@@ -13,6 +13,7 @@ import io.jangada.frontend.call.ClientKind;
 import io.jangada.frontend.call.ExchangeCallContext;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.http.HttpExchange;
+import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.frontend.streaming.StreamedMessage;
@@ -25,9 +26,14 @@ import java.util.concurrent.atomic.AtomicLong;
  * One gRPC call, between its exchange and its service. The service may call it on any thread, one
  * at a time. The service's listener is called on the event loop, in the call's context.
  */
-final class GrpcCall extends ServiceCall {
+final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
     /** A stream is ready while less than this waits for the socket. */
-    static final int READY_BYTES = 4 << 10;
+    static final int READY_BYTES = 512;
+
+    /**
+     * The heap of an open call's stream, exchange and interceptors, as ClientCostTest measures it.
+     */
+    private static final int OPEN_CALL_BYTES = 2176;
 
     /** The memory that a waiting message takes besides its bytes. */
     private static final int MESSAGE_OVERHEAD_BYTES = 256;
@@ -69,6 +75,7 @@ final class GrpcCall extends ServiceCall {
     void start() {
         exchange.body().read(reader);
         exchange.whenEnded(this::onEnded);
+        exchange.memory().setCompactable(this);
         if (!singleResponse) {
             exchange.allowPauses();
         }
@@ -81,6 +88,14 @@ final class GrpcCall extends ServiceCall {
             }
         });
         starting = false;
+    }
+
+    @Override
+    public long compact() {
+        long bytes = OPEN_CALL_BYTES + GrpcHeaders.metadataBytes(exchange.headers());
+        ClientKind _ = context.clientKind(); // The context remembers it.
+        exchange.dropHeaders();
+        return bytes;
     }
 
     /** The memory account paces large requests, so they are no reason to shed other calls. */

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 
 /** Converts between gRPC's metadata and status, and HTTP/2 headers. No service has binary keys. */
 final class GrpcHeaders {
@@ -38,8 +38,15 @@ final class GrpcHeaders {
             ReadOnlyHttp2Headers.trailers(false, STATUS, AsciiString.cached("0"));
 
     /** Headers that clients send with every call and no service reads. */
-    private static final Set<String> IGNORED =
-            Set.of("content-type", "te", "user-agent", "grpc-accept-encoding");
+    private static final List<AsciiString> IGNORED =
+            List.of(
+                    HttpHeaderNames.CONTENT_TYPE,
+                    HttpHeaderNames.TE,
+                    HttpHeaderNames.USER_AGENT,
+                    ACCEPT_ENCODING);
+
+    /** The two arrays of an entry in gRPC's metadata, without their text. */
+    private static final int METADATA_ENTRY_BYTES = 48;
 
     private GrpcHeaders() {}
 
@@ -57,12 +64,38 @@ final class GrpcHeaders {
     static Metadata toMetadata(Http2Headers headers) {
         Metadata metadata = new Metadata();
         for (Map.Entry<CharSequence, CharSequence> header : headers) {
-            String name = header.getKey().toString();
-            if (!name.startsWith(":") && !IGNORED.contains(name) && isTextKey(name)) {
-                metadata.put(textKey(name), header.getValue().toString());
+            if (isMetadata(header.getKey())) {
+                String name = copyOf(header.getKey());
+                if (isTextKey(name)) {
+                    metadata.put(textKey(name), copyOf(header.getValue()));
+                }
             }
         }
         return metadata;
+    }
+
+    /** Returns the heap of a call's metadata, and of the values that interceptors take from it. */
+    static long metadataBytes(Http2Headers headers) {
+        long bytes = 0;
+        for (Map.Entry<CharSequence, CharSequence> header : headers) {
+            if (isMetadata(header.getKey())) {
+                bytes +=
+                        METADATA_ENTRY_BYTES
+                                + header.getKey().length()
+                                + 2L * header.getValue().length();
+            }
+        }
+        return bytes;
+    }
+
+    private static boolean isMetadata(CharSequence name) {
+        return !Http2Headers.PseudoHeaderName.hasPseudoHeaderFormat(name)
+                && !IGNORED.contains(AsciiString.of(name));
+    }
+
+    /** {@code toString()} would cache its result in the connection's table of headers. */
+    private static String copyOf(CharSequence text) {
+        return text instanceof AsciiString ascii ? ascii.toString(0) : text.toString();
     }
 
     private static boolean isTextKey(String name) {

@@ -11,10 +11,15 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.cert.Certificate;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 
 /** What the requests of one connection share, whatever its protocol. Owned by its event loop. */
 final class ClientConnection {
@@ -87,6 +92,20 @@ final class ClientConnection {
                         ? secured.engine().getSession()
                         : null,
                 reason);
+    }
+
+    /** Charges the certificates of a finished handshake, or closes the connection. */
+    void chargeCertificates(SSLSession session) {
+        List<Certificate> chain;
+        try {
+            chain = List.of(session.getPeerCertificates());
+        } catch (SSLPeerUnverifiedException _) {
+            return; // The client has presented none.
+        }
+        if (!table.certificates.add(chain)) {
+            channel.eventLoop().execute(this::evict);
+        }
+        ChannelFuture _ = channel.closeFuture().addListener(_ -> table.certificates.remove(chain));
     }
 
     /** Serves an admitted call. The connection first leaves the reserve if it can. */

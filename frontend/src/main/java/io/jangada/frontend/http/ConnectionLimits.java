@@ -6,7 +6,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
-import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2FrameReader;
 
 import jdk.net.ExtendedSocketOptions;
@@ -79,14 +78,7 @@ final class ConnectionLimits {
                 .setUseRfc9112TransferEncoding(true);
     }
 
-    static Http2FrameReader newHttp2Reader() {
-        DefaultHttp2HeadersDecoder headers =
-                new DefaultHttp2HeadersDecoder(/* validateHeaders= */ true, HEADER_BYTES_MAX) {
-                    @Override
-                    public long maxHeaderListSizeGoAway() {
-                        return HEADER_BLOCK_BYTES_MAX;
-                    }
-                };
+    static Http2FrameReader newHttp2Reader(MeteredHeadersDecoder headers) {
         return new DefaultHttp2FrameReader(headers, SMALL_CONTINUATIONS_MAX);
     }
 }

@@ -11,9 +11,12 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCounted;
 
 import java.util.ArrayList;
 import java.util.List;
+
+import javax.net.ssl.SSLEngine;
 
 /**
  * Measures what a connection holds apart from its calls, and has the {@link ConnectionTable} charge
@@ -21,22 +24,24 @@ import java.util.List;
  * is first in the pipeline, and owned by the connection's event loop.
  */
 final class ConnectionMeter extends ChannelDuplexHandler {
-    // The heap of each layer after an ordinary call, from class histograms and rounded up.
-    static final int SOCKET_BYTES = 4 << 10;
-    static final int HTTP1_BYTES = 2 << 10;
-    static final int HTTP2_BYTES = 6 << 10;
-    static final int TLS_BYTES = 8 << 10;
+    // The heap of each layer after an ordinary call, as ClientCostTest measures it.
+    static final int SOCKET_BYTES = 2560;
+    static final int HTTP1_BYTES = 2560;
+    static final int HTTP2_BYTES = 3584;
+    static final int JDK_TLS_BYTES = 7 << 10;
+    static final int BORINGSSL_HEAP_BYTES = 2560;
+
+    /** The native memory of BoringSSL's engine with RSA certificates, by malloc's count. */
+    private static final int BORINGSSL_NATIVE_BYTES = 7680;
+
+    /** What either engine holds besides until its handshake ends, without the client's messages. */
+    static final int HANDSHAKE_BYTES = 8 << 10;
 
     /** The buffer, promise and listeners of a write, which Netty's count leaves out. */
     private static final int WRITE_BYTES = 128;
 
     /** Direct memory counts double, because a member has less of it than its account holds. */
     static final int DIRECT_WEIGHT = 2;
-
-    /**
-     * BoringSSL's engine with RSA certificates: its heap, and its native memory by malloc's count.
-     */
-    static final int NATIVE_TLS_BYTES = 3072 + DIRECT_WEIGHT * 7680;
 
     /** The TLS engine keeps a handshake's messages as fragments, as a transcript and parsed. */
     private static final int HANDSHAKE_WEIGHT = 3;
@@ -48,6 +53,11 @@ final class ConnectionMeter extends ChannelDuplexHandler {
 
         /** Returns the memory of input that is decoded, but belongs to no call yet. */
         default long partialBytes() {
+            return 0;
+        }
+
+        /** Returns the heap of what the client has made the decoder remember. */
+        default long tableBytes() {
             return 0;
         }
 
@@ -67,7 +77,12 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     private final List<UndecodedInput> inputs = new ArrayList<>(4);
     private Protocol protocol = _ -> false; // ProtocolDetector has a timeout.
     private long fixedBytes;
+    private long tableBytes;
     private long bufferBytes;
+
+    /** Heap that {@link #fixedBytes} covers, and that the connection does not take. */
+    private long prepaidBytes;
+
     private long undecodedBytes;
     private long receivedBytes;
     private long unsentBytes;
@@ -82,9 +97,33 @@ final class ConnectionMeter extends ChannelDuplexHandler {
 
     /** Charges memory that lasts as long as the connection. If it fails, the connection closes. */
     boolean tryGrow(long bytes) {
-        fixedBytes += bytes;
+        long covered = Math.min(bytes, prepaidBytes);
+        prepaidBytes -= covered;
+        fixedBytes += bytes - covered;
         connection.table.resize(connection.entry, fixedBytes, bufferBytes);
         return !connection.entry.isEvicted();
+    }
+
+    /**
+     * Like {@link #tryGrow}, for a TLS engine. The account bounds the heap and the native memory at
+     * once, so a connection is charged the larger of its shares of the two, and not their sum.
+     */
+    boolean tryAddTls(SSLEngine engine) {
+        if (!(engine instanceof ReferenceCounted)) {
+            return tryGrow(JDK_TLS_BYTES);
+        }
+        long growth = DIRECT_WEIGHT * BORINGSSL_NATIVE_BYTES - fixedBytes;
+        boolean charged = tryGrow(growth);
+        prepaidBytes = growth - BORINGSSL_HEAP_BYTES;
+        return charged;
+    }
+
+    /** Like {@link #tryGrow}, for the last layer. The calls get the heap that is still prepaid. */
+    boolean tryAddProtocol(long bytes) {
+        boolean charged = tryGrow(bytes);
+        connection.memory.prepayStreams(prepaidBytes);
+        prepaidBytes = 0;
+        return charged;
     }
 
     /** Includes a handler that was just added to the pipeline, behind those included so far. */
@@ -137,6 +176,7 @@ final class ConnectionMeter extends ChannelDuplexHandler {
         for (int i = 0; i < inputs.size(); i++) {
             bytes += inputs.get(i).decodeAndCompact();
         }
+        inputs.removeIf(UndecodedInput::isRemoved);
         decoding = false;
         undecodedBytes = bytes;
         charge();
@@ -204,10 +244,18 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     private void charge() {
         SslHandler tls = connection.tls;
         long handshakeBytes = tls == null || tls.handshakeFuture().isDone() ? 0 : receivedBytes;
+        long tableGrowth = protocol.tableBytes() - tableBytes;
+        if (tableGrowth > 0) {
+            tableBytes += tableGrowth;
+            fixedBytes += tableGrowth;
+            connection.table.growInUse(connection.entry, fixedBytes);
+        }
         long bytes =
                 undecodedBytes
                         + protocol.partialBytes()
-                        + HANDSHAKE_WEIGHT * handshakeBytes
+                        + (handshakeBytes == 0
+                                ? 0
+                                : HANDSHAKE_BYTES + HANDSHAKE_WEIGHT * handshakeBytes)
                         + unsentBytes;
         if (bytes != bufferBytes) {
             bufferBytes = bytes;

@@ -29,9 +29,13 @@ public final class ConnectionTable {
     /** A connection counts as used for this long after a call, so silent ones go before it. */
     private static final long RECENT_CALL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** See {@link #trimUnused}. */
+    private static final long SPARED_BYTES_MAX = 6 << 20;
+
     private static final int EVICTED = Integer.MIN_VALUE / 2;
 
     private final MemoryAccount account;
+    final ClientCertificates certificates;
 
     // Guarded by this. Each set is in the order of insertion.
     private final Set<Entry> regular = new LinkedHashSet<>();
@@ -91,6 +95,7 @@ public final class ConnectionTable {
 
     public ConnectionTable(MemoryAccount account) {
         this.account = account;
+        this.certificates = new ClientCertificates(account);
     }
 
     MemoryAccount account() {
@@ -141,6 +146,22 @@ public final class ConnectionTable {
         }
     }
 
+    /**
+     * Sets what a connection keeps until it closes, after its calls have made that grow. The
+     * reserve would soon displace the connection, so it may overdraw instead.
+     */
+    synchronized void growInUse(Entry entry, long fixedBytes) {
+        if (entry.isEvicted()) {
+            return;
+        }
+        entry.fixedBytes = fixedBytes;
+        if (!tryCharge(entry)
+                && (entry.isInReserve()
+                        || !entry.ordinary.tryOverdraw(fixedBytes + entry.bufferBytes))) {
+            chargeReserve(entry);
+        }
+    }
+
     /** Charges a connection as an ordinary one, if others can make room for it. */
     synchronized boolean tryCharge(Entry entry) {
         long bytes = entry.fixedBytes + entry.bufferBytes;
@@ -148,6 +169,7 @@ public final class ConnectionTable {
             trimUnused(entry);
         }
         while (!entry.ordinary.tryResize(bytes)) {
+            account.reportShortage(MemoryKind.CONNECTIONS);
             if (!evictIdle(regular, other -> !other.equals(entry)) && !evictOldestBuffers()) {
                 return false;
             }
@@ -159,9 +181,10 @@ public final class ConnectionTable {
         return true;
     }
 
-    /** Unused connections leave a part of the common share to leases and watchers. */
+    /** Unused connections leave some room to leases and watchers. */
     private void trimUnused(Entry growing) {
-        long bytesMax = account.bytesMax(MemoryKind.CONNECTIONS) / 4 * 3;
+        long bytesMax = account.bytesMax(MemoryKind.CONNECTIONS);
+        bytesMax -= Math.min(bytesMax / 4, SPARED_BYTES_MAX);
         while (account.usedBytes(MemoryKind.CONNECTIONS) > bytesMax) {
             long now = System.nanoTime();
             if (!evictIdle(
@@ -172,6 +195,7 @@ public final class ConnectionTable {
                                     && other.number < nextNumber - UNTRIMMED_CONNECTIONS)) {
                 return;
             }
+            account.reportShortage(MemoryKind.CONNECTIONS);
         }
     }
 

@@ -24,6 +24,7 @@ public final class Http2Codec {
     private static final int TURN_BYTES_MIN = 4 << 10;
 
     final FrameBatcher batcher = new FrameBatcher();
+    final MeteredHeadersDecoder headers = new MeteredHeadersDecoder();
 
     private final Http2ConnectionEncoder encoder;
     private final Http2ConnectionDecoder decoder;
@@ -44,7 +45,7 @@ public final class Http2Codec {
         encoder = new DefaultHttp2ConnectionEncoder(streams, batcher.writer());
         decoder =
                 new DefaultHttp2ConnectionDecoder(
-                        streams, encoder, ConnectionLimits.newHttp2Reader());
+                        streams, encoder, ConnectionLimits.newHttp2Reader(headers));
     }
 
     public static Http2Codec forServer(long streamsMax) {

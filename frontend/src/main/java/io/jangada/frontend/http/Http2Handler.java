@@ -41,6 +41,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     final ReadGate readGate;
 
     private final FrameBatcher batcher;
+    private final MeteredHeadersDecoder headersDecoder;
     private final ClientConnection client;
     private final Http2Connection.PropertyKey exchangeKey;
     private final ConnectionSteering steering;
@@ -57,6 +58,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
             ConnectionSteering steering) {
         super(codec.decoder(), codec.encoder(), settings);
         this.batcher = codec.batcher;
+        this.headersDecoder = codec.headers;
         this.steering = steering;
         this.client = client;
         this.readGate = new ReadGate(client.meter);
@@ -100,6 +102,11 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     @Override
     public long partialBytes() {
         return (long) ConnectionMeter.DIRECT_WEIGHT * frames.headerBlockBytes();
+    }
+
+    @Override
+    public long tableBytes() {
+        return headersDecoder.tableHeapBytes();
     }
 
     @Override

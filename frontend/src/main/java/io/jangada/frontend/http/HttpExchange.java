@@ -8,8 +8,10 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.EmptyHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AsciiString;
 import io.netty.util.concurrent.Future;
 
 import org.jspecify.annotations.Nullable;
@@ -40,7 +42,9 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     final ResponseOutput output;
     private final CallMemory memory;
 
-    private final Http2Headers headers;
+    private Http2Headers headers;
+    private final String target;
+    private final boolean head;
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
     private final AtomicInteger queuedTasks = new AtomicInteger();
     private @Nullable Http2Headers extraResponseHeaders;
@@ -53,6 +57,8 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     HttpExchange(ClientConnection connection, Http2Headers headers) {
         this.connection = connection;
         this.headers = headers;
+        this.target = String.valueOf(headers.path());
+        this.head = AsciiString.contentEquals("HEAD", headers.method());
         this.memory =
                 new CallMemory(
                         connection.memory,
@@ -89,6 +95,11 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
         return headers;
     }
 
+    /** Frees the request's headers. Only {@link #target} stays. */
+    public final void dropHeaders() {
+        headers = EmptyHttp2Headers.INSTANCE;
+    }
+
     /** Returns the first value of a header, by its name in lower case. */
     public final @Nullable String header(CharSequence name) {
         CharSequence value = headers.get(name);
@@ -101,7 +112,7 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
 
     /** Returns the path and the query as the client sent them. */
     public final String target() {
-        return String.valueOf(headers.path());
+        return target;
     }
 
     /** Returns the request's body, which is discarded unless the handler reads it at once. */
@@ -278,7 +289,7 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     }
 
     final boolean isHead() {
-        return method().equals("HEAD");
+        return head;
     }
 
     private void afterWrite(Future<?> written, boolean last) {

@@ -8,7 +8,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
-import io.netty.util.ReferenceCounted;
 
 import org.jspecify.annotations.Nullable;
 
@@ -81,21 +80,26 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             if (handler == null) {
                 return;
             }
-            boolean isNative = handler.engine() instanceof ReferenceCounted;
-            if (!connection.meter.tryGrow(
-                    isNative ? ConnectionMeter.NATIVE_TLS_BYTES : ConnectionMeter.TLS_BYTES)) {
+            if (!connection.meter.tryAddTls(handler.engine())) {
                 ReferenceCountUtil.release(handler.engine());
                 return;
             }
             handler.setHandshakeTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             connection.tls = handler;
+            var _ =
+                    handler.handshakeFuture()
+                            .addListener(result -> {
+                                if (result.isSuccess()) {
+                                    connection.chargeCertificates(handler.engine().getSession());
+                                }
+                            });
             replaceWith(
                     context,
                     List.of(handler, new ProtocolDetector(connection, settings, true, null)));
         } else if (in.readableBytes() >= Integer.BYTES) {
             if (in.getInt(in.readerIndex()) == HTTP2_PREFACE) {
                 onHttp2Preface(context, in.readableBytes());
-            } else if (connection.meter.tryGrow(ConnectionMeter.HTTP1_BYTES)) {
+            } else if (connection.meter.tryAddProtocol(ConnectionMeter.HTTP1_BYTES)) {
                 replaceWith(context, Http1Handler.newHandlers(connection));
             }
         }
@@ -130,7 +134,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     }
 
     private void startHttp2(ChannelHandlerContext context) {
-        if (context.channel().isActive() && connection.meter.tryGrow(ConnectionMeter.HTTP2_BYTES)) {
+        if (context.channel().isActive()
+                && connection.meter.tryAddProtocol(ConnectionMeter.HTTP2_BYTES)) {
             replaceWith(context, Http2Handler.newHandlers(connection, settings));
             boolean _ = connection.meter.decodeWaitingInput();
         }

@@ -104,13 +104,14 @@ public final class Transfer {
         }
         idleSeconds++;
         stepSeconds++;
-        boolean stalled =
-                idleSeconds > (memory.pinsHistory() ? IDLE_SECONDS_MAX : idleSecondsMax)
-                        || (stepSeconds > stepSecondsMax()
-                                && !isBehindOtherUploads()
-                                && memory.isContended());
-        if (running && stalled) {
+        boolean silent = idleSeconds > (memory.pinsHistory() ? IDLE_SECONDS_MAX : idleSecondsMax);
+        boolean blocksOthers =
+                stepSeconds > stepSecondsMax() && !isBehindOtherUploads() && memory.isContended();
+        if (running && (silent || blocksOthers)) {
             complete();
+            if (blocksOthers) {
+                memory.reportContention();
+            }
             if (upload) {
                 memory.onUploadStalled();
             }

@@ -22,6 +22,11 @@ final class UndecodedInput implements ByteToMessageDecoder.Cumulator {
         decoder.setCumulator(this);
     }
 
+    /** Returns whether the decoder has left the pipeline. */
+    boolean isRemoved() {
+        return context.isRemoved();
+    }
+
     /** Offers the input to its decoder again, and returns the memory that the rest takes. */
     int decodeAndCompact() {
         if (!context.isRemoved()) {

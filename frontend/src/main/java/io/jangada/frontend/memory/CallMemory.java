@@ -3,6 +3,7 @@ package io.jangada.frontend.memory;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -21,6 +22,9 @@ public final class CallMemory {
     /** The stream, the call and its interceptors, with a short request or response. */
     public static final long CALL_BYTES = (2 << 10) + INCLUDED_BYTES;
 
+    /** Like {@link #INCLUDED_BYTES}, for the buffers of an open call that was compacted. */
+    public static final int OPEN_INCLUDED_BYTES = 256;
+
     /** An encoded response is on the heap, and again in the socket's direct buffers. */
     public static final int RESPONSE_COPIES = 2;
 
@@ -33,6 +37,12 @@ public final class CallMemory {
          * @param granted false if the call's deadline leaves no more time to wait
          */
         void onWaitEnded(boolean granted);
+    }
+
+    /** A transport that can make a call smaller when it stays open. */
+    public interface Compactable {
+        /** Drops what only the start of the call needs, and returns the heap of the rest. */
+        long compact();
     }
 
     /** What a call holds together with other calls. It counts for the call's stall rule. */
@@ -65,6 +75,7 @@ public final class CallMemory {
     // Owned by the event loop.
     private @Nullable Reservation call;
     private long streamBytes;
+    private @Nullable Compactable transport;
     private @Nullable SharedHoldings shared;
     private @Nullable Reservation backlog;
     private @Nullable Reservation vitalBacklog;
@@ -106,7 +117,26 @@ public final class CallMemory {
     public boolean tryAdmit() {
         client.share.beginCall();
         inFlight = true;
-        return tryReserveCall(MemoryKind.CALLS, callBytes);
+        return reportUnless(tryReserveCall(MemoryKind.CALLS, callBytes), MemoryKind.CALLS);
+    }
+
+    private boolean reportUnless(boolean reserved, MemoryKind kind) {
+        if (!reserved) {
+            client.account().reportShortage(kind);
+        }
+        return reserved;
+    }
+
+    /** Sets the transport that {@link #tryStayOpen} compacts. */
+    public void setCompactable(Compactable compactable) {
+        transport = compactable;
+    }
+
+    /**
+     * Thousands of calls stay open and are mostly idle, so they pay for input while they hold it.
+     */
+    private long includedInputBytes() {
+        return transport != null && streamBytes > 0 ? OPEN_INCLUDED_BYTES : INCLUDED_BYTES;
     }
 
     /**
@@ -141,13 +171,18 @@ public final class CallMemory {
      * @param extraBytes what the service keeps for the call, including what it keeps of its request
      */
     public boolean tryStayOpen(long extraBytes) {
-        boolean reserved = tryReserveCall(MemoryKind.STREAMS, callBytes + extraBytes);
+        long bytes =
+                extraBytes
+                        + (transport == null
+                                ? callBytes
+                                : transport.compact() + OPEN_INCLUDED_BYTES);
+        boolean reserved = tryReserveCall(MemoryKind.STREAMS, bytes);
         if (reserved) {
-            streamBytes = callBytes + extraBytes;
+            streamBytes = bytes;
             endFlight();
             releaseRequest();
         }
-        return reserved;
+        return reportUnless(reserved, MemoryKind.STREAMS);
     }
 
     private boolean tryReserveCall(MemoryKind kind, long bytes) {
@@ -158,10 +193,15 @@ public final class CallMemory {
                     && tryReserveCall(MemoryKind.RESERVE, bytes);
         }
         if (call != null) {
-            call.close();
+            discard(call);
         }
         call = next;
         return true;
+    }
+
+    private synchronized void discard(Reservation reservation) {
+        reservation.close();
+        reservations.remove(reservation);
     }
 
     /**
@@ -169,7 +209,7 @@ public final class CallMemory {
      * full. A call that stays open uses its own kind first, so that a full queue does not end it.
      */
     public boolean tryReserveBacklog(long bytes) {
-        long needed = bytes <= INCLUDED_BYTES ? 0 : bytes;
+        long needed = bytes <= includedInputBytes() ? 0 : bytes;
         if (needed == 0 && backlog == null) {
             return true;
         }
@@ -181,7 +221,9 @@ public final class CallMemory {
         if (!reserved && vitalBacklog == null && vital.getAsBoolean()) {
             vitalBacklog = newReservation(MemoryKind.RESERVE);
         }
-        return vitalBacklog == null ? reserved : vitalBacklog.tryResize(reserved ? 0 : needed);
+        return reportUnless(
+                vitalBacklog == null ? reserved : vitalBacklog.tryResize(reserved ? 0 : needed),
+                MemoryKind.BACKLOG);
     }
 
     /**
@@ -189,7 +231,7 @@ public final class CallMemory {
      * be reserved in full, so that it never waits while it is partly read.
      */
     public boolean reserveUpload(long bytes, WaitListener listener) {
-        if (bytes <= INCLUDED_BYTES) {
+        if (bytes <= includedInputBytes()) {
             releaseUpload();
             return true;
         }
@@ -361,6 +403,7 @@ public final class CallMemory {
             WaitListener listener = reservation.deadlineListener;
             reservation.deadlineListener = null;
             if (listener != null && reservation.cancelWait()) {
+                client.account().reportShortage(reservation.lane.kind);
                 endWait(listener, false);
             }
         }
@@ -396,6 +439,13 @@ public final class CallMemory {
     public synchronized boolean isContended() {
         return reservations.stream().anyMatch(this::isContended)
                 || (shared != null && shared.isContended());
+    }
+
+    /** Call this when the call is dropped because it has stalled while it {@link #isContended}. */
+    public synchronized void reportContention() {
+        reservations.stream()
+                .max(Comparator.comparingLong(Reservation::bytes))
+                .ifPresent(largest -> client.account().reportShortage(largest.lane.kind));
     }
 
     /**

@@ -10,14 +10,11 @@ public final class ClientMemory {
 
     // By the index of the lane. Guarded by the account's lock.
     final long[] usedBytes;
-    final long[] finishTags;
-    final int[] waiterCounts;
+    private long prepaidStreamBytes;
 
     ClientMemory(MemoryAccount account, int lanes) {
         this.account = account;
         this.usedBytes = new long[lanes];
-        this.finishTags = new long[lanes];
-        this.waiterCounts = new int[lanes];
     }
 
     public MemoryAccount account() {
@@ -29,6 +26,24 @@ public final class ClientMemory {
             return usedBytes[ReservationLane.indexOf(kind, true)]
                     + usedBytes[ReservationLane.indexOf(kind, false)];
         }
+    }
+
+    /**
+     * Lets the client's open calls use heap that its connection is charged for but does not take.
+     * Call it before the first call.
+     */
+    public void prepayStreams(long bytes) {
+        synchronized (account) {
+            prepaidStreamBytes = bytes;
+        }
+    }
+
+    /** Counts a change of the client's use, and returns the part that is not prepaid. */
+    long add(ReservationLane lane, long bytes) {
+        long prepaid = lane.kind == MemoryKind.STREAMS ? prepaidStreamBytes : 0;
+        long before = Math.max(prepaid, usedBytes[lane.index]);
+        usedBytes[lane.index] += bytes;
+        return Math.max(prepaid, usedBytes[lane.index]) - before;
     }
 
     /** Returns an empty reservation, which the caller must close. */

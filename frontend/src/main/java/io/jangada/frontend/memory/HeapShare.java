@@ -16,7 +16,7 @@ public enum HeapShare {
     /** The store's cache of keys, and its unwritten changes. */
     STORE_CACHE,
 
-    /** Free for the collector, and for the account's overdraft of one request. */
+    /** Free for the collector, and for the account's loan and its overdraft of one request. */
     HEADROOM;
 
     /** Returns the name in metrics and in the manual. */

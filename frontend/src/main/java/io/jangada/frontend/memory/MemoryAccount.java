@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -16,6 +17,10 @@ import java.util.function.LongSupplier;
  * <p>A kind that calls wait for has two lanes, each with half of its guarantee, so that large
  * reservations never hold up small ones. A large lane always admits one reservation, so every wait
  * ends. The size limit of that request or response bounds the overdraft.
+ *
+ * <p>A burst can wait, but a client that finds no room is not served at all. Beyond the common
+ * share, the kinds that last therefore take a loan from the rest of the heap, and the unused
+ * guarantees of the other kinds down to a floor.
  */
 public final class MemoryAccount {
     /** A reservation up to this size is small. */
@@ -36,14 +41,26 @@ public final class MemoryAccount {
     /** For how long a lane counts as contended after it has refused a reservation. */
     static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** The floor of a guarantee is this fraction of it. */
+    private static final int FLOOR_DIVISOR = 4;
+
+    /** A part of the smallest budget's account. No floor is below that budget's guarantee. */
+    private static final long FLOOR_PART_BYTES_MIN = 192 << 10;
+
     private final long partBytes;
     private final long commonBytes;
+
+    /** What the floors leave of the account and the loan. */
+    private final long roomBytesMax;
+
+    private final ShortageLog shortages;
     private final String advice;
     private final LongSupplier nanoClock;
     private final List<ReservationLane> lanes = new ArrayList<>();
 
     // Guarded by this.
     private long borrowedBytes;
+    private long bytesAboveFloors;
     private long usedHeadroomBytes;
     private int waiterCount;
 
@@ -51,22 +68,58 @@ public final class MemoryAccount {
      * @param advice how the operator gets more memory, as the last clause of an error message
      */
     public MemoryAccount(long totalBytes, String advice, LongSupplier nanoClock) {
+        this(totalBytes, 0, advice, MemoryAccount::warn, nanoClock);
+    }
+
+    /**
+     * @param loanBytes what the kinds that last may take beyond {@code totalBytes}
+     */
+    MemoryAccount(
+            long totalBytes,
+            long loanBytes,
+            String advice,
+            Consumer<String> warnings,
+            LongSupplier nanoClock) {
         this.partBytes = totalBytes / MemoryKind.PARTS;
         this.advice = advice;
         this.nanoClock = nanoClock;
+        this.shortages = new ShortageLog(warnings, advice, nanoClock);
+        long floorPartBytes =
+                Math.max(partBytes / FLOOR_DIVISOR, Math.min(partBytes, FLOOR_PART_BYTES_MIN));
+        long nowNanos = nanoClock.getAsLong();
         long common = totalBytes();
+        long room = totalBytes() + loanBytes;
         for (MemoryKind kind : MemoryKind.values()) {
             long guaranteed = guaranteedBytes(kind);
             long large = kind.mode == Mode.WAITING ? guaranteed / 2 : 0;
-            lanes.add(new ReservationLane(kind, true, large, nanoClock.getAsLong()));
-            lanes.add(new ReservationLane(kind, false, guaranteed - large, nanoClock.getAsLong()));
+            long floor =
+                    kind.mode == Mode.LASTING ? guaranteed : floorPartBytes * kind.guaranteedParts;
+            long largeFloor = kind.mode == Mode.WAITING ? floor / 2 : 0;
+            lanes.add(new ReservationLane(kind, true, large, largeFloor, nowNanos));
+            lanes.add(
+                    new ReservationLane(
+                            kind, false, guaranteed - large, floor - largeFloor, nowNanos));
             common -= guaranteed;
+            room -= floor;
         }
         this.commonBytes = common;
+        this.roomBytesMax = room;
     }
 
-    public static MemoryAccount of(MemoryBudget budget) {
-        return new MemoryAccount(budget.accountBytes(), budget.advice(), System::nanoTime);
+    /**
+     * @param requestBytesMax the length of the longest request that the member accepts
+     */
+    public static MemoryAccount of(MemoryBudget budget, long requestBytesMax) {
+        return new MemoryAccount(
+                budget.accountBytes(),
+                budget.loanBytes(requestBytesMax),
+                budget.advice(),
+                MemoryAccount::warn,
+                System::nanoTime);
+    }
+
+    private static void warn(String line) {
+        System.getLogger(MemoryAccount.class.getName()).log(System.Logger.Level.WARNING, line);
     }
 
     public ClientMemory newClient() {
@@ -76,6 +129,11 @@ public final class MemoryAccount {
     /** How the operator gets more memory, as the last clause of an error message. */
     public String advice() {
         return advice;
+    }
+
+    /** Logs that a client has lost a call or a connection for lack of {@code kind}. */
+    public void reportShortage(MemoryKind kind) {
+        shortages.report(kind, () -> usedBytes(kind));
     }
 
     public long totalBytes() {
@@ -88,8 +146,8 @@ public final class MemoryAccount {
 
     /** Returns the most that {@code kind} can hold, while the others keep to their guarantees. */
     public long bytesMax(MemoryKind kind) {
-        return guaranteedBytes(kind)
-                + Math.min(partBytes * kind.borrowedPartsMax, commonBytesFor(kind));
+        long shared = kind.mode == Mode.LASTING ? roomBytesMax : commonBytesFor(kind);
+        return guaranteedBytes(kind) + Math.min(partBytes * kind.borrowedPartsMax, shared);
     }
 
     public synchronized long usedBytes(MemoryKind kind) {
@@ -103,12 +161,18 @@ public final class MemoryAccount {
 
     /** Returns what {@link #freeBytes} can become while the kinds that last keep their memory. */
     public synchronized long attainableBytes(MemoryKind kind) {
-        long common = commonBytesFor(kind);
+        long lasting = 0;
         for (ReservationLane lane : lanes) {
-            common -= lane.kind.mode == Mode.LASTING ? lane.borrowedBytes() : 0;
+            lasting += lane.kind.mode == Mode.LASTING ? lane.borrowedBytes() : 0;
         }
-        return laneFor(kind, Long.MAX_VALUE).guaranteedBytes
-                + Math.clamp(common, 0, partBytes * kind.borrowedPartsMax);
+        ReservationLane own = laneFor(kind, Long.MAX_VALUE);
+        return Math.min(
+                own.guaranteedBytes
+                        + Math.clamp(
+                                commonBytesFor(kind) - lasting,
+                                0,
+                                partBytes * kind.borrowedPartsMax),
+                own.floorBytes + Math.max(0, roomBytesMax - lasting));
     }
 
     /** Returns the number of reservations that wait for {@code kind}. */
@@ -129,14 +193,21 @@ public final class MemoryAccount {
     }
 
     private long freeBytes(ReservationLane lane) {
-        return Math.max(0, lane.guaranteedBytes - lane.usedBytes)
-                + Math.max(0, lendableBytes(lane.kind));
+        return Math.min(
+                Math.max(0, lane.guaranteedBytes - lane.usedBytes)
+                        + Math.max(0, lendableBytes(lane.kind)),
+                Math.max(0, lane.floorBytes - lane.usedBytes) + Math.max(0, roomBytes()));
+    }
+
+    /** Returns what all kinds together can still get. Negative during an overdraft. */
+    private long roomBytes() {
+        return roomBytesMax - bytesAboveFloors;
     }
 
     /** Negative during an overdraft. */
     private long lendableBytes(MemoryKind kind) {
         return Math.min(
-                commonBytesFor(kind) - borrowedBytes,
+                kind.mode == Mode.LASTING ? roomBytes() : commonBytesFor(kind) - borrowedBytes,
                 partBytes * kind.borrowedPartsMax - borrowedBytes(kind));
     }
 
@@ -164,12 +235,12 @@ public final class MemoryAccount {
     }
 
     /** A large upload leaves room for a smaller one, because it takes seconds to detect a stall. */
-    private static long bytesKeptForOthers(
-            Reservation reservation, ReservationLane lane, long bytes) {
+    private long bytesKeptForOthers(Reservation reservation, ReservationLane lane, long bytes) {
         if (lane.large) {
             return lane.kind == MemoryKind.UPLOADS && bytes / 4 > SMALL_BYTES_MAX ? bytes / 4 : 0;
         }
-        return isLight(reservation, lane, bytes) ? 0 : lane.guaranteedBytes / 4;
+        long guaranteed = Math.min(lane.guaranteedBytes, lane.usedBytes + freeBytes(lane));
+        return isLight(reservation, lane, bytes) ? 0 : guaranteed / 4;
     }
 
     private static boolean isLight(Reservation reservation, ReservationLane lane, long bytes) {
@@ -193,8 +264,8 @@ public final class MemoryAccount {
             } else if (onGranted == null) {
                 lane.onDenied(reservation.client, nanoClock.getAsLong() + CONTENDED_NANOS);
             } else {
-                reservation.waiter = lane.enqueue(reservation, bytes, onGranted);
-                reservation.waitStartNanos = nanoClock.getAsLong();
+                reservation.waiter =
+                        lane.enqueue(reservation, bytes, onGranted, nanoClock.getAsLong());
                 waiterCount++;
             }
             granted = serveWaiters();
@@ -228,7 +299,12 @@ public final class MemoryAccount {
     private boolean fitsOverdraft(Reservation reservation, ReservationLane lane, long bytes) {
         long held = reservation.bytesIn(lane);
         boolean light = reservation.client.usedBytes[lane.index] - held <= LIGHT_CLIENT_BYTES_MAX;
-        long overdrawn = Math.clamp(-lendableBytes(lane.kind), 0, borrowedBytes(lane.kind));
+        long aboveFloor =
+                lane(lane.kind, true).bytesAboveFloor() + lane(lane.kind, false).bytesAboveFloor();
+        long overdrawn =
+                Math.max(
+                        Math.clamp(-lendableBytes(lane.kind), 0, borrowedBytes(lane.kind)),
+                        Math.clamp(-roomBytes(), 0, aboveFloor));
         return bytes - held
                 <= freeBytes(lane) + partBytes * OVERDRAFT_PARTS / (light ? 1 : 2) - overdrawn;
     }
@@ -247,7 +323,7 @@ public final class MemoryAccount {
             return false;
         }
         move(reservation, bytes);
-        reservation.headroomBytes += growth;
+        reservation.headroomBytes += (int) growth;
         usedHeadroomBytes += growth;
         return true;
     }
@@ -336,7 +412,7 @@ public final class MemoryAccount {
     }
 
     private void move(Reservation reservation, long bytes, boolean lifoTurn) {
-        long returned = Math.clamp(reservation.bytes - bytes, 0, reservation.headroomBytes);
+        int returned = Math.clamp(reservation.bytes - bytes, 0, reservation.headroomBytes);
         reservation.headroomBytes -= returned;
         usedHeadroomBytes -= returned;
         add(reservation, -reservation.bytes);
@@ -352,10 +428,11 @@ public final class MemoryAccount {
     private void add(Reservation reservation, long bytes) {
         ReservationLane lane = reservation.lane;
         borrowedBytes -= lane.borrowedBytes();
-        lane.usedBytes += bytes;
+        bytesAboveFloors -= lane.bytesAboveFloor();
+        lane.usedBytes += reservation.client.add(lane, bytes);
+        bytesAboveFloors += lane.bytesAboveFloor();
         lane.lifoBytes += reservation.grantedInLifoTurn ? bytes : 0;
         borrowedBytes += lane.borrowedBytes();
-        reservation.client.usedBytes[lane.index] += bytes;
     }
 
     private List<Runnable> serveWaiters() {

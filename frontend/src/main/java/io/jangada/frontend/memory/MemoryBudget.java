@@ -42,6 +42,9 @@ public record MemoryBudget(
     /** The account leaves this much of a small heap: its overdrafts do not shrink with the heap. */
     private static final long UNACCOUNTED_BYTES_MIN = 40 * MIB;
 
+    /** No loan to the account leaves less headroom than this. */
+    private static final long HEADROOM_BYTES_MIN = 16 * MIB;
+
     /** Holds the chunks of a snapshot that are in flight. */
     private static final long RAFT_BYTES_MIN = 10 * MIB;
 
@@ -143,6 +146,17 @@ public record MemoryBudget(
     /** The part of the heap that is in the {@link MemoryAccount}. */
     public long accountBytes() {
         return bytesOf(HeapShare.ACCOUNT);
+    }
+
+    /**
+     * Returns what connections, open calls and state may take of the headroom once the account is
+     * full. They make little garbage, and the calls that make much then get less memory. The rest
+     * holds the account's overdrafts, among them three copies of the longest request.
+     */
+    long loanBytes(long requestBytesMax) {
+        long headroom = bytesOf(HeapShare.HEADROOM);
+        long overdrafts = 3 * HeapCost.ofArray(requestBytesMax) + accountBytes() / 16;
+        return Math.clamp(headroom - Math.max(HEADROOM_BYTES_MIN, overdrafts), 0, headroom / 2);
     }
 
     /** Returns the size of one share. All together are {@link #heapBytes}. */

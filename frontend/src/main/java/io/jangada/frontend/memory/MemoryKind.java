@@ -4,18 +4,19 @@ import java.util.Locale;
 
 /**
  * What the bytes in a {@link MemoryAccount} are for. Each kind has a guaranteed share, and beyond
- * it may borrow from the common share, which is what the guarantees leave.
+ * it may borrow from the common share, which is what the guarantees leave. The kinds that last may
+ * go further: see {@link MemoryAccount}.
  *
  * <p>A call that holds one kind waits only for a later one, so calls cannot wait for each other in
  * a cycle.
  */
 public enum MemoryKind {
     /** Replicated state on the heap, such as leases. */
-    STATE(4, 72, Mode.LASTING),
-    CONNECTIONS(4, 72, Mode.LASTING),
+    STATE(4, 84, Mode.LASTING),
+    CONNECTIONS(4, Integer.MAX_VALUE, Mode.LASTING),
 
     /** Calls that stay open, such as watches and locks, and their watchers. */
-    STREAMS(8, 72, Mode.LASTING),
+    STREAMS(8, Integer.MAX_VALUE, Mode.LASTING),
 
     /** Lease renewals and health checks that find no other room. */
     RESERVE(2, 0, Mode.LASTING),

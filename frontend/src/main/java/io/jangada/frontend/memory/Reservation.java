@@ -15,9 +15,8 @@ public final class Reservation implements AutoCloseable {
     volatile long bytes;
     ReservationLane.@Nullable Waiter waiter;
     boolean closed;
-    long headroomBytes;
+    int headroomBytes;
     boolean grantedInLifoTurn;
-    long waitStartNanos;
 
     /** When it last got its size, if that is large. */
     long resizedNanos;
@@ -63,10 +62,15 @@ public final class Reservation implements AutoCloseable {
 
     /**
      * Like {@link #tryResize}, for memory that is already allocated, so that waiting would save
-     * nothing. It passes the queue, and may overdraw its kind by a sixteenth of the account.
+     * nothing. It passes the queue, and may overdraw its kind by a sixteenth of the account. A
+     * failure is logged.
      */
     public boolean tryOverdraw(long newBytes) {
-        return client.account().overdraw(this, newBytes);
+        boolean resized = client.account().overdraw(this, newBytes);
+        if (!resized) {
+            client.account().reportShortage(lane.kind);
+        }
+        return resized;
     }
 
     /** Moves a wait, if any, to the front of its queue. It is for owners that release soon. */

@@ -3,8 +3,11 @@ package io.jangada.frontend.memory;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -47,12 +50,25 @@ final class ReservationLane {
             long heldBytes,
             long finishTag,
             long arrival,
+            long arrivalNanos,
             Runnable onGranted) {}
+
+    /** A client that has waiters in this lane. */
+    private static final class WaitingClient {
+        int waiters;
+
+        /** The virtual time at which its last waiter is due. */
+        long finishTag;
+    }
 
     final MemoryKind kind;
     final int index;
     final boolean large;
     final long guaranteedBytes;
+
+    /** The part of the guarantee that even the kinds that last cannot take. */
+    final long floorBytes;
+
     long usedBytes;
 
     /** The part of {@link #usedBytes} that was granted in LIFO turns. */
@@ -63,6 +79,7 @@ final class ReservationLane {
                     Comparator.comparingLong(Waiter::finishTag).thenComparingLong(Waiter::arrival));
     private final NavigableSet<Waiter> waitersByArrival =
             new TreeSet<>(Comparator.comparingLong(Waiter::arrival));
+    private final Map<ClientMemory, WaitingClient> clients = new HashMap<>();
     private final SequencedSet<Waiter> bonusTurns = new LinkedHashSet<>();
     private boolean bonusEnabled;
     private long bonusNanos;
@@ -85,11 +102,13 @@ final class ReservationLane {
     /** Like {@link #contendedUntilNanos}, but without the denials of {@link #lastDenied}. */
     private long contendedByOthersUntilNanos;
 
-    ReservationLane(MemoryKind kind, boolean large, long guaranteedBytes, long nowNanos) {
+    ReservationLane(
+            MemoryKind kind, boolean large, long guaranteedBytes, long floorBytes, long nowNanos) {
         this.kind = kind;
         this.index = indexOf(kind, large);
         this.large = large;
         this.guaranteedBytes = guaranteedBytes;
+        this.floorBytes = floorBytes;
         this.contendedUntilNanos = nowNanos;
         this.lastAgedNanos = nowNanos;
     }
@@ -101,6 +120,10 @@ final class ReservationLane {
 
     long borrowedBytes() {
         return Math.max(0, usedBytes - guaranteedBytes);
+    }
+
+    long bytesAboveFloor() {
+        return Math.max(0, usedBytes - floorBytes);
     }
 
     /** Returns the bytes whose holders do not wait here, and so will release them. */
@@ -123,10 +146,10 @@ final class ReservationLane {
 
     /** Returns whether any client but {@code ignored} waits here or was recently denied. */
     boolean lacksMemory(@Nullable ClientMemory ignored, long nowNanos) {
-        int ignoredWaiters = ignored == null ? 0 : ignored.waiterCounts[index];
+        boolean othersWait = clients.size() > (clients.containsKey(ignored) ? 1 : 0);
         boolean ignoresLast = ignored != null && ignored.equals(lastDenied);
         long untilNanos = ignoresLast ? contendedByOthersUntilNanos : contendedUntilNanos;
-        return waiters.size() > ignoredWaiters || nowNanos - untilNanos < 0;
+        return othersWait || nowNanos - untilNanos < 0;
     }
 
     boolean hasUrgentWaiter() {
@@ -144,7 +167,7 @@ final class ReservationLane {
         if (heldNanos > PROMPT_NANOS_MAX) {
             bonusEnabled = !waiters.isEmpty();
             bonusNanos = Math.min(heldNanos, BONUS_NANOS_MAX);
-        } else if (bonusEnabled && client.waiterCounts[index] > 0) {
+        } else if (bonusEnabled && clients.containsKey(client)) {
             bonusNanos -= heldNanos;
             waitersByArrival.stream()
                     .filter(each ->
@@ -157,8 +180,7 @@ final class ReservationLane {
     private void age(boolean passedOn, long nowNanos) {
         if (!waiters.isEmpty()
                 && (passedOn || nowNanos - lastAgedNanos >= AGING_NANOS)
-                && nowNanos - waitersByArrival.first().reservation().waitStartNanos
-                        >= AGING_NANOS) {
+                && nowNanos - waitersByArrival.first().arrivalNanos() >= AGING_NANOS) {
             bonusTurns.addFirst(waitersByArrival.first());
             lastAged = waitersByArrival.first().reservation();
             lastAgedNanos = nowNanos;
@@ -185,14 +207,23 @@ final class ReservationLane {
         return isLifoTurn() ? waitersByArrival.last() : waiters.first();
     }
 
-    Waiter enqueue(Reservation reservation, long bytes, Runnable onGranted) {
-        long[] tags = reservation.client.finishTags;
-        boolean hasOthers = reservation.client.waiterCounts[index]++ > 0;
-        tags[index] = (hasOthers ? Math.max(tags[index], virtualTime) : virtualTime) + bytes;
+    Waiter enqueue(Reservation reservation, long bytes, Runnable onGranted, long nowNanos) {
+        WaitingClient client =
+                clients.computeIfAbsent(reservation.client, _ -> new WaitingClient());
+        client.waiters++;
+        client.finishTag = Math.max(client.finishTag, virtualTime) + bytes;
         waitersPeak = waiters.isEmpty() ? 1 : Math.max(waitersPeak, waiters.size() + 1);
         long held = reservation.bytesIn(this);
         Waiter waiter =
-                new Waiter(this, reservation, bytes, held, tags[index], arrivals++, onGranted);
+                new Waiter(
+                        this,
+                        reservation,
+                        bytes,
+                        held,
+                        client.finishTag,
+                        arrivals++,
+                        nowNanos,
+                        onGranted);
         add(waiter);
         urgentWaiters += reservation.urgent ? 1 : 0;
         bytesHeldByWaiters += held;
@@ -209,6 +240,7 @@ final class ReservationLane {
                         waiter.heldBytes(),
                         Long.MIN_VALUE + waiter.bytes(),
                         waiter.arrival(),
+                        waiter.arrivalNanos(),
                         waiter.onGranted());
         remove(waiter);
         add(ahead);
@@ -237,13 +269,16 @@ final class ReservationLane {
         bonusEnabled &= !waiters.isEmpty();
         urgentWaiters -= waiter.reservation().urgent ? 1 : 0;
         bytesHeldByWaiters -= waiter.heldBytes();
-        waiter.reservation().client.waiterCounts[index]--;
+        WaitingClient client = Objects.requireNonNull(clients.get(waiter.reservation().client));
+        if (--client.waiters == 0) {
+            clients.remove(waiter.reservation().client);
+        }
         if (served && !lastTurnWasLifo && !lastTurnWasBonus) {
             long startTag = waiter.finishTag() - waiter.bytes();
             virtualTime =
                     Math.max(virtualTime + Math.ceilDiv(waiter.bytes(), waitersPeak), startTag);
         } else {
-            waiter.reservation().client.finishTags[index] -= waiter.bytes();
+            client.finishTag -= waiter.bytes();
         }
     }
 }

@@ -108,6 +108,7 @@ public final class StateMemory {
                 refresh();
             } else if (!reservation.tryResize(bytes())) {
                 part.proposedBytes -= bytes;
+                account.reportShortage(MemoryKind.STATE);
                 return null;
             }
         }

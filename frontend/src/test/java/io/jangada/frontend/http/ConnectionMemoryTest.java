@@ -14,8 +14,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
+import io.jangada.tls.Authority;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 
 import org.junit.jupiter.api.Named;
@@ -23,7 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import java.security.cert.Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -162,8 +166,38 @@ final class ConnectionMemoryTest {
 
     @Test
     void unusedConnectionsLeaveRoomForOtherKinds() {
-        var _ = connect(700, PREFACE);
+        var _ = connect(1000, PREFACE);
         assertThat(used()).isLessThan(account.bytesMax(MemoryKind.CONNECTIONS) / 5 * 4);
+    }
+
+    @Test
+    void certificateIsChargedOnceForAllItsConnections() {
+        Instant expiry = Instant.now().plusSeconds(60);
+        List<Certificate> chain = List.of(Authority.create("ca", expiry).own().certificate());
+        assertThat(table.certificates.add(chain)).isTrue();
+        long once = used();
+        assertThat(table.certificates.add(chain)).isTrue();
+        table.certificates.remove(chain);
+        assertThat(used()).isEqualTo(once).isPositive();
+        table.certificates.remove(chain);
+        assertThat(used()).isZero();
+    }
+
+    @Test
+    void tableOfHeadersOverdrawsBeforeItCostsAConnection() {
+        String indexed = "@\1a\1b".repeat(100);
+        List<TestConnection> busy = connect(60, PREFACE + call(1));
+        var _ = fill(MemoryKind.CONNECTIONS);
+        long full = used();
+        String next =
+                frame(
+                        Http2FrameTypes.HEADERS,
+                        Http2Flags.END_HEADERS | Http2Flags.END_STREAM,
+                        3,
+                        GET_ROOT + indexed);
+        busy.forEach(client -> client.send(next));
+        assertThat(busy.subList(0, 30)).allMatch(TestConnection::isKept);
+        assertThat(used() - full).isPositive().isLessThanOrEqualTo(account.totalBytes() / 16);
     }
 
     @Test

@@ -47,7 +47,9 @@ final class FrameBatcherTest {
     @Test
     void writesTheSameBytesAsNetty() {
         assertThat(writeRandomFrames(batcher.writer()))
-                .isEqualTo(writeRandomFrames(new DefaultHttp2FrameWriter()));
+                .isEqualTo(
+                        writeRandomFrames(
+                                new DefaultHttp2FrameWriter(FrameBatcher.newHeadersEncoder())));
     }
 
     private ByteBuf writeRandomFrames(Http2FrameWriter writer) {

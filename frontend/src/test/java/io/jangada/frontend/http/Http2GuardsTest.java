@@ -187,7 +187,7 @@ final class Http2GuardsTest {
         client.send(frame(Http2FrameTypes.SETTINGS, 0, 0, "\0\1" + int32(1 << 30)));
         Http2Handler http2 = client.pipeline().get(Http2Handler.class);
         assertThat(http2.encoder().configuration().headersConfiguration().maxHeaderTableSize())
-                .isEqualTo(Http2CodecUtil.DEFAULT_HEADER_TABLE_SIZE);
+                .isLessThanOrEqualTo(Http2CodecUtil.DEFAULT_HEADER_TABLE_SIZE);
     }
 
     /** Each response is a few bytes of a shared buffer, but keeps its call on the heap. */

@@ -175,9 +175,10 @@ final class HttpServerTest {
         client.writeInbound(Unpooled.copiedBuffer(hello.array(), 0, helloBytes - 1));
         client.writeInbound(Unpooled.copiedBuffer(hello.array(), helloBytes - 1, 1));
 
-        long engineBytes = mutual ? ConnectionMeter.TLS_BYTES : ConnectionMeter.NATIVE_TLS_BYTES;
+        long fixedBytes =
+                mutual ? ConnectionMeter.SOCKET_BYTES + ConnectionMeter.JDK_TLS_BYTES : 15 << 10;
         assertThat(account.usedBytes(MemoryKind.CONNECTIONS))
-                .isEqualTo(ConnectionMeter.SOCKET_BYTES + engineBytes + 3L * helloBytes);
+                .isEqualTo(fixedBytes + ConnectionMeter.HANDSHAKE_BYTES + 3L * helloBytes);
         SslHandler handler = client.pipeline().get(SslHandler.class);
         ClientConnection.closeSocket(client);
         client.runPendingTasks();

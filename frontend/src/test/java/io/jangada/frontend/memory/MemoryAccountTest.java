@@ -51,7 +51,7 @@ final class MemoryAccountTest {
 
     @Test
     void allKindsTogetherFillExactlyTheAccountAndEachGetsItsGuarantee() {
-        for (MemoryKind kind : MemoryKind.values()) {
+        for (MemoryKind kind : List.of(MemoryKind.values()).reversed()) {
             fill(kind, 64 << 10);
             fill(kind, 16 << 10);
             assertThat(account.usedBytes(kind))

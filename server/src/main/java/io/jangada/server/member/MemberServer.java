@@ -82,7 +82,7 @@ public final class MemberServer implements AutoCloseable {
         this.store = store;
         this.snapshotLost = host.storage().isLost();
         MemoryBudget budget = heap.budget();
-        MemoryAccount memory = MemoryAccount.of(budget);
+        MemoryAccount memory = MemoryAccount.of(budget, config.receiveBytesMax());
         MemberAttributes attributes = new MemberAttributes(host.record().names());
         PeerEndpoints peerEndpoints =
                 new PeerEndpoints(host.storage().identity().clusterId(), memory);

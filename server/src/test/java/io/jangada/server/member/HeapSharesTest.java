@@ -47,7 +47,7 @@ final class HeapSharesTest {
                 assertThat(budget.bytesOf(HeapShare.HEADROOM))
                         .isGreaterThan(
                                 RequestCost.of(4_000_000, 0)
-                                        - MemoryAccount.of(budget)
+                                        - MemoryAccount.of(budget, 2 << 20)
                                                 .guaranteedBytes(MemoryKind.REQUESTS))
                         .isGreaterThan(budget.heapBytes() / 16);
             }
@@ -71,7 +71,7 @@ final class HeapSharesTest {
     void nodeAcceptsAllCommandsThatTheAccountAdmits() {
         for (MemoryBudget budget : budgets(HeapSource.BUDGET)) {
             long admitted =
-                    MemoryAccount.of(budget).bytesMax(MemoryKind.REQUESTS)
+                    MemoryAccount.of(budget, 2 << 20).bytesMax(MemoryKind.REQUESTS)
                             / RequestCost.of(100_000, 0)
                             * 100_000;
             Config node = nodeConfig(budget, 3);

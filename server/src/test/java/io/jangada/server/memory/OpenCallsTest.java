@@ -78,7 +78,7 @@ public final class OpenCallsTest {
     private void fill(MemoryKind... kinds) {
         for (MemoryKind kind : kinds) {
             taken.add(memory.newClient().newReservation(kind));
-            taken.getLast().forceResize(memory.totalBytes());
+            taken.getLast().forceResize(2 * memory.totalBytes());
         }
     }
 

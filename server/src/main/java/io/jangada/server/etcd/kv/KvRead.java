@@ -188,6 +188,7 @@ final class KvRead {
     }
 
     private StatusRuntimeException tooLarge(String limit) {
+        memory().reportShortage(MemoryKind.RESPONSES);
         return Status.RESOURCE_EXHAUSTED
                 .withDescription(
                         ("etcdserver: the response exceeds this member's limit of %s; read fewer"

@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.jangada.database.DatabaseResultCodec;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.kv.Command;
 import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
@@ -177,6 +178,7 @@ final class KvWrite {
             responder.out.onError(session.responseUnavailable(result));
             return;
         }
+        responder.executor.memory().reportShortage(MemoryKind.RESPONSES);
         // Without the prefix "etcdserver: ", which clients take for a request that had no effect.
         // Without it, this reads like gRPC's own error for an oversized response.
         String text =

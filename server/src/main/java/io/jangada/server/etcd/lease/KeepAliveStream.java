@@ -49,7 +49,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private final Runnable stop;
 
     // Owned by the event loop.
-    private final ArrayDeque<Renewal> inFlight = new ArrayDeque<>();
+    private final ArrayDeque<Renewal> inFlight = new ArrayDeque<>(1);
     private int unanswered;
     private final RenewalMemory memory;
 

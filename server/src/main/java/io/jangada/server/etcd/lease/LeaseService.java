@@ -77,7 +77,7 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
             StreamObserver<LeaseKeepAliveResponse> out) {
         return OpenCalls.startStream(
                 out,
-                RenewalMemory.INCLUDED_BYTES,
+                RenewalMemory.STREAM_BYTES,
                 () -> new KeepAliveStream(executor, renewals, out));
     }
 

@@ -6,14 +6,17 @@ import io.jangada.frontend.memory.MemoryKind;
 
 /**
  * The memory of one stream's pending renewals, which may outlive the call. They use the reserve
- * when there is no other room, and a few always fit. Owned by the call's event loop.
+ * when there is no other room, and two always fit. Owned by the call's event loop.
  */
 final class RenewalMemory {
     /** A renewal with its query and their tasks, or later its unsent response. */
     private static final int RENEWAL_BYTES = 384;
 
-    /** What the stream reserves when it opens. */
-    static final int INCLUDED_BYTES = 4 * RENEWAL_BYTES;
+    /** What the stream reserves when it opens: its own objects, and one renewal. */
+    static final int STREAM_BYTES = 256 + RENEWAL_BYTES;
+
+    /** That renewal, and the next, which is counted when it is asked for. */
+    private static final int INCLUDED_BYTES = 2 * RENEWAL_BYTES;
 
     private static final int STEP_BYTES = 8 * RENEWAL_BYTES;
 

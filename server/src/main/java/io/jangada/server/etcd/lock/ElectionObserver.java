@@ -110,7 +110,11 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
 
     void start() {
         // The request, both ends of the range and the leader's key each have the name.
-        if (!call.memory().tryStayOpen(OBSERVER_BYTES + 4 * HeapCost.ofArray(span.key().size()))) {
+        if (!call.memory()
+                .tryStayOpen(
+                        OBSERVER_BYTES
+                                + CallMemory.INCLUDED_BYTES
+                                + 4 * HeapCost.ofArray(span.key().size()))) {
             fail(OpenCalls.noRoom(call));
             return;
         }

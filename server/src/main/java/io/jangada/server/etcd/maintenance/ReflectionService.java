@@ -90,7 +90,9 @@ public final class ReflectionService {
                         method,
                         ServerCalls.asyncBidiStreamingCall(out ->
                                 OpenCalls.startStream(
-                                        out, 0, () -> reflection.get().new ReflectionStream(out))))
+                                        out,
+                                        CallMemory.INCLUDED_BYTES,
+                                        () -> reflection.get().new ReflectionStream(out))))
                 .build();
     }
 

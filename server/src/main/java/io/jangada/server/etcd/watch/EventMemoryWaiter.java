@@ -43,6 +43,11 @@ final class EventMemoryWaiter {
         return blocked;
     }
 
+    /** Whether a wait has ended with memory that no response has used yet. */
+    boolean isGranted() {
+        return turn != null;
+    }
+
     /** Blocks the stream until it has sent its backlog and {@code bytes} are granted. */
     synchronized void block(long bytes) {
         // The events of a busy range grow during each wait.

@@ -3,6 +3,7 @@ package io.jangada.server.etcd.watch;
 import io.grpc.Status;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.server.etcd.rpc.StoreReaders;
 
@@ -114,6 +115,7 @@ final class LargeResponseTransfer implements AutoCloseable {
         MemoryAccount memory = call.memory().client().account();
         long bytesMax = memory.totalBytes() / 2;
         if (bytes > bytesMax) {
+            memory.reportShortage(MemoryKind.RESPONSES);
             return new Cancel(
                     "etcdserver: sending an event of revision %d takes %d bytes, which exceeds this member's limit of %d; watch without prev_kv, or %s"
                             .formatted(response.revision(), bytes, bytesMax, memory.advice()));

@@ -21,7 +21,8 @@ import java.util.concurrent.atomic.LongAdder;
  * responses and hands them over in lists; the event loop owns the queue itself.
  *
  * <p>A response that is long or goes to several watchers has a {@link SharedCharge}. The others are
- * part of the stream's backlog, in which one always fits while the queue is empty.
+ * part of the stream's backlog, in which one fits while the queue is empty, unless {@link
+ * MemoryKind#STREAMS} is full too.
  */
 final class WatchSendQueue implements CallMemory.SharedHoldings {
     private static final long BUFFERED_BYTES_MAX = 1 << 20;
@@ -30,9 +31,12 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
     private static final int LARGE_RESPONSES_MAX = 16;
 
     /** The backlog that the stream has reserved at its start. */
-    private static final int INCLUDED_BYTES = 2 << 10;
+    private static final int INCLUDED_BYTES = 512;
 
-    private static final int BACKLOG_STEP_BYTES = 16 << 10;
+    /** A longer response is no part of the backlog. */
+    private static final int SHORT_BYTES = 2 << 10;
+
+    private static final int BACKLOG_STEP_BYTES = 2 << 10;
 
     /** The heap of an {@link Entry} and its slot. */
     private static final int ENTRY_BYTES = 56;
@@ -46,6 +50,7 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
      * @param to the watcher whose events it carries, or null for a control response
      * @param large if set, the response is this and not {@code encode}
      * @param ownBytes what the stream itself is charged for it
+     * @param inBacklog whether those are in {@link #backlog}, and not in {@link #controls}
      */
     record Entry(
             @Nullable WatchSubscription to,
@@ -53,6 +58,7 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
             EncodedWatchResponse encode,
             @Nullable LargeWatchResponse large,
             int ownBytes,
+            boolean inBacklog,
             @Nullable SharedCharge shared)
             implements WatchResponseBatch.AddressedResponse {}
 
@@ -63,7 +69,7 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
 
     private final EventMemoryWaiter turn;
     private final LongAdder pendingEvents;
-    private final ArrayDeque<Entry> entries = new ArrayDeque<>();
+    private final ArrayDeque<Entry> entries = new ArrayDeque<>(1);
 
     /** The bytes of responses that were handed to the event loop and are not sent yet. */
     private final AtomicLong bufferedBytes = new AtomicLong();
@@ -92,7 +98,9 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
                         BACKLOG_STEP_BYTES);
         this.controls =
                 new BatchedReservation(
-                        memory.newReservation(MemoryKind.STREAMS), CallMemory.INCLUDED_BYTES, 0);
+                        memory.newReservation(MemoryKind.STREAMS),
+                        CallMemory.OPEN_INCLUDED_BYTES,
+                        0);
         this.turn = new EventMemoryWaiter(call);
         this.pendingEvents = pendingEvents;
     }
@@ -112,18 +120,21 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
             return tryStageFragments(to, response);
         }
         long heapBytes = response.heapBytes();
-        boolean small = ENTRY_BYTES + heapBytes <= INCLUDED_BYTES;
-        SharedCharge shared = response.offered || !small ? tryShare(response) : null;
+        boolean small = ENTRY_BYTES + heapBytes <= SHORT_BYTES;
+        SharedCharge shared =
+                response.offered || !small || turn.isGranted() ? tryShare(response) : null;
         response.offered = true;
         int ownBytes = ENTRY_BYTES + (shared == null ? (int) heapBytes : 0);
-        if ((shared != null || small) && backlog.tryAdd(ownBytes)) {
-            stage(new Entry(to, to.id(), response, null, ownBytes, shared));
+        boolean inBacklog = (shared != null || small) && backlog.tryAdd(ownBytes);
+        boolean empty = bufferedBytes.get() + stagedBytes == 0;
+        if (inBacklog || (small && empty && controls.tryAdd(ownBytes))) {
+            stage(new Entry(to, to.id(), response, null, ownBytes, inBacklog, shared));
             return true;
         }
         if (shared != null) {
             shared.drop();
         }
-        turn.block(small ? 0 : heapBytes);
+        turn.block(small && !empty ? 0 : heapBytes);
         return false;
     }
 
@@ -147,9 +158,17 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
             return false;
         }
         for (EncodedWatchResponse each : fragments.subList(0, fragments.size() - 1)) {
-            stage(new Entry(to, to.id(), each, null, 0, null));
+            stage(new Entry(to, to.id(), each, null, 0, true, null));
         }
-        stage(new Entry(to, to.id(), fragments.getLast(), null, 0, new SharedCharge(reserved)));
+        stage(
+                new Entry(
+                        to,
+                        to.id(),
+                        fragments.getLast(),
+                        null,
+                        0,
+                        true,
+                        new SharedCharge(reserved)));
         return true;
     }
 
@@ -159,7 +178,7 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
             return false;
         }
         largeResponses.incrementAndGet();
-        stage(new Entry(to, to.id(), NO_CONTENT, response, 0, null));
+        stage(new Entry(to, to.id(), NO_CONTENT, response, 0, true, null));
         return true;
     }
 
@@ -201,7 +220,7 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
     void addControl(WatchResponse response, boolean first) {
         EncodedWatchResponse encoded = EncodedWatchResponse.of(response);
         int bytes = ENTRY_BYTES + (int) encoded.heapBytes();
-        Entry entry = new Entry(null, response.getWatchId(), encoded, null, bytes, null);
+        Entry entry = new Entry(null, response.getWatchId(), encoded, null, bytes, false, null);
         bufferedBytes.addAndGet(entry.bytes());
         overdrawn = !controls.forceAdd(bytes);
         if (first) {
@@ -269,10 +288,10 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
         long freed = 0;
         for (Entry each : responses) {
             bytes += each.bytes();
-            if (each.to == null) {
-                controls.subtract(each.ownBytes);
-            } else {
+            if (each.inBacklog) {
                 freed += each.ownBytes;
+            } else {
+                controls.subtract(each.ownBytes);
             }
             if (each.shared != null) {
                 each.shared.drop();

@@ -28,7 +28,10 @@ final class WatchSender {
     private static final int BATCH_BYTES = 64 << 10;
 
     /** A write of this size needs no reservation, so a stream always makes progress. */
-    private static final int UNCOUNTED_BYTES = 4 << 10;
+    private static final int UNCOUNTED_BYTES = 512;
+
+    /** A gRPC write of this size needs only a reservation, and a JSON write not even that. */
+    private static final int SHORT_BYTES = 4 << 10;
 
     /** JSON is a third longer, and exists as pieces, as one array, and in a direct buffer. */
     private static final int JSON_COPIES = 4;
@@ -100,12 +103,13 @@ final class WatchSender {
         this.owner = owner;
         this.sendBufferBytesMax =
                 call.memory().client().account().bytesMax(MemoryKind.EVENTS) / SEND_BUFFER_DIVISOR;
-        this.cursors = new AwaitedReservation(call, MemoryKind.EVENTS, this::drain);
+        Runnable drain = this::drain;
+        this.cursors = new AwaitedReservation(call, MemoryKind.EVENTS, drain);
         // A stream that holds events may wait only for a later kind.
-        this.pieces = new AwaitedReservation(call, MemoryKind.RESPONSES, this::drain);
+        this.pieces = new AwaitedReservation(call, MemoryKind.RESPONSES, drain);
         this.lastWrite =
                 new AwaitedReservation(
-                        call, json ? MemoryKind.RESPONSES : MemoryKind.EVENTS, this::drain);
+                        call, json ? MemoryKind.RESPONSES : MemoryKind.EVENTS, drain);
         call.memory().setSharedHoldings(queue);
     }
 
@@ -166,26 +170,28 @@ final class WatchSender {
     /** Returns how much the next gRPC write may take, which is little while memory is short. */
     private int reserveWrite(long wantedBytes) {
         int bytes = (int) Math.min(wantedBytes, BATCH_BYTES);
-        if (bytes <= UNCOUNTED_BYTES
-                || dispatcher.sendBufferBytes().get() >= sendBufferBytesMax
-                || !lastWrite.tryReserve(bytes)) {
-            return UNCOUNTED_BYTES;
+        if (bytes > SHORT_BYTES
+                && dispatcher.sendBufferBytes().get() < sendBufferBytesMax
+                && lastWrite.tryReserve(bytes)) {
+            written = true;
+            bufferBytes = bytes;
+            dispatcher.sendBufferBytes().addAndGet(bytes);
+            return bytes;
         }
-        written = true;
-        bufferBytes = bytes;
-        dispatcher.sendBufferBytes().addAndGet(bytes);
-        return bytes;
+        bytes = Math.min(bytes, SHORT_BYTES);
+        written = bytes > UNCOUNTED_BYTES && lastWrite.tryReserve(bytes);
+        return written ? bytes : UNCOUNTED_BYTES;
     }
 
     /** A JSON response is never sliced, because some clients decode every chunk by itself. */
     private boolean sendJson(Entry first) {
-        int bytes = UNCOUNTED_BYTES;
-        if (first.bytes() > UNCOUNTED_BYTES) {
+        int bytes = SHORT_BYTES;
+        if (first.bytes() > SHORT_BYTES) {
             bytes = first.bytes();
             if (!lastWrite.reserveOrWait(JSON_COPIES * (long) bytes)) {
                 return false;
             }
-        } else if (queuedBytes() > UNCOUNTED_BYTES
+        } else if (queuedBytes() > SHORT_BYTES
                 && lastWrite.tryReserve(JSON_COPIES * (long) BATCH_BYTES)) {
             bytes = BATCH_BYTES;
         }

@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.server.etcd.activity.ActivitySampler;
 import io.jangada.server.etcd.rpc.OpenCalls;
@@ -22,8 +23,11 @@ public record WatchService(
         ActivitySampler activity)
         implements WatchGrpc.AsyncService {
 
-    /** A stream's objects, and the short backlog for which it needs no further reservation. */
-    private static final int STREAM_BYTES = 4 << 10;
+    /** A stream's objects, and the short responses for which it needs no further reservation. */
+    private static final int STREAM_BYTES = 1152 + 768;
+
+    /** JSON is written in whole responses, so a stream always needs room for a longer one. */
+    private static final int JSON_STREAM_BYTES = 4 << 10;
 
     @Override
     public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
@@ -31,7 +35,7 @@ public record WatchService(
         var batches = (ServerCallStreamObserver<MessageBatch>) (StreamObserver<?>) out;
         return OpenCalls.startStream(
                 out,
-                STREAM_BYTES,
+                CallContext.current().isJson() ? JSON_STREAM_BYTES : STREAM_BYTES,
                 () -> new WatchStream(executor, dispatcher, limits, activity, batches));
     }
 }

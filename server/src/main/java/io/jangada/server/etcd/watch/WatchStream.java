@@ -84,7 +84,7 @@ final class WatchStream
     /** The auth revision at which the user's permissions were last checked for all watchers. */
     private long checkedAuthRevision;
 
-    private final Map<Long, WatchSubscription> subscriptions = new HashMap<>();
+    private final Map<Long, WatchSubscription> subscriptions = HashMap.newHashMap(1);
     private long nextId;
 
     /**
@@ -212,6 +212,7 @@ final class WatchStream
                 .isRefused(UnreadableWatches.Id.of(request, from), System.nanoTime())) {
             refusal = UnreadableWatches.REASON;
         } else if (!watcherMemory.tryAdd(WatchSubscription.heapBytes(span))) {
+            call.memory().client().account().reportShortage(MemoryKind.STREAMS);
             refusal = EtcdError.asGoStatusText(OpenCalls.noRoom(call));
         }
         call.reportStreamRequest(request, refusal);

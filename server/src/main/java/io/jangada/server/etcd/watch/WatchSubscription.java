@@ -17,7 +17,7 @@ import java.util.List;
 /** One watcher that a client created on a stream. Turns its events into responses. */
 final class WatchSubscription implements Watcher.Listener {
     /** The heap of one watcher without its keys, if it has its own range and is catching up. */
-    private static final int WATCHER_BYTES = 512;
+    private static final int WATCHER_BYTES = 416;
 
     private final WatchStream stream;
     private final UnreadableWatches.Id identity;

@@ -18,7 +18,7 @@ final class RenewalMemoryTest {
         }
         assertThat(account.usedBytes(MemoryKind.RESERVE)).isPositive();
 
-        renewals.shrinkTo(4);
+        renewals.shrinkTo(2);
         assertThat(account.usedBytes(MemoryKind.RESERVE)).isZero();
     }
 }

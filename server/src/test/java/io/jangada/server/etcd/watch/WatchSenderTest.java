@@ -192,8 +192,12 @@ final class WatchSenderTest {
             clients.add(new Client(2));
             assertThat(clients.getLast().offer(shared)).isTrue();
         }
+        long shortWrites = clients.stream().filter(each -> each.largestWrite == 4 << 10).count();
         assertThat(memory.usedBytes(MemoryKind.EVENTS))
-                .isEqualTo(shared.heapBytes() + dispatcher.sendBufferBytes().get());
+                .isEqualTo(
+                        shared.heapBytes()
+                                + dispatcher.sendBufferBytes().get()
+                                + (shortWrites << 12));
         assertThat(clients.getFirst().largestWrite).isEqualTo(64 << 10);
         assertThat(clients.getLast().largestWrite).isEqualTo(4 << 10);
     }
@@ -209,6 +213,14 @@ final class WatchSenderTest {
             assertThat(reader.offer(event)).isTrue();
         }
         assertThat(reader.received.size()).isGreaterThan(15_000);
+    }
+
+    @Test
+    void streamHoldsLittleThatIsNotChargedWhileStreamsAreFullToo() {
+        List<Reservation> _ = fill(MemoryKind.STREAMS);
+        List<Reservation> _ = fill(MemoryKind.EVENTS);
+        assertThat(new Client(Integer.MAX_VALUE).offer(response(200))).isTrue();
+        assertThat(new Client(Integer.MAX_VALUE).offer(response(1500))).isFalse();
     }
 
     @Test

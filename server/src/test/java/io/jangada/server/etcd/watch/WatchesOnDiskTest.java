@@ -403,7 +403,8 @@ final class WatchesOnDiskTest {
 
         MemoryBudget small = MemoryBudget.ofHeap(8 << 20);
         long limit =
-                MemoryAccount.of(small).bytesMax(MemoryKind.STATE) / StateCosts.LEASE_BYTES + 1;
+                MemoryAccount.of(small, 2 << 20).bytesMax(MemoryKind.STATE) / StateCosts.LEASE_BYTES
+                        + 1;
         try (TestMember full = TestMember.start(small, other);
                 GuardedEngine _ = new GuardedEngine(full)) {
             LeaseGrpc.LeaseBlockingStub leases = LeaseGrpc.newBlockingStub(full.channel());
