@@ -98,6 +98,14 @@ final class ReleasedDataTest {
         assertComplete(folder.resolve("newest"), 32);
     }
 
+    @Test
+    void replaysTheFlightRecording() throws Exception {
+        Fixtures.unpack("server-0.6.0.tar.gz", folder);
+
+        assertThat(CommandResult.run("replay", folder.resolve("a").toString()).out())
+                .contains("end: LEADER term ", ", 0 differences, ");
+    }
+
     /** Restores into a new directory of this name, and returns what the command printed. */
     private String restore(String directory, String... source) {
         List<String> command = new ArrayList<>(List.of("snapshot", "restore"));
