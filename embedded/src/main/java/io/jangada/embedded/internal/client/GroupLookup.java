@@ -1,6 +1,7 @@
 package io.jangada.embedded.internal.client;
 
 import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftHost;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.member.Memberships;
