@@ -21,6 +21,9 @@ module io.jangada.node {
             io.jangada.embedded;
     exports io.jangada.node.internal.codec to
             io.jangada.transport;
+    exports io.jangada.node.internal.log to
+            io.jangada.embedded,
+            io.jangada.transport;
     exports io.jangada.node.internal.os to
             io.jangada.rocksdb,
             io.jangada.transport;

@@ -2,6 +2,7 @@ package io.jangada.server.log;
 
 import ch.qos.logback.classic.Level;
 
+import io.jangada.node.internal.log.LogLimiter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,27 +26,24 @@ final class LogRateLimiter {
     private static final int COMPARED_CHARACTERS_MAX = 256;
 
     private static final class Budget {
-        private int remaining;
-        private long suppressed;
+        private final LogLimiter lines;
         private LogLine last;
 
-        Budget(int remaining, LogLine first) {
-            this.remaining = remaining;
+        Budget(int linesMax, LogLine first) {
+            this.lines = LogLimiter.forOneWindow(linesMax);
             this.last = first;
         }
 
         boolean take(LogLine line) {
-            if (remaining > 0) {
-                remaining--;
+            if (lines.tryAcquire()) {
                 return true;
             }
-            suppressed++;
             last = line;
             return false;
         }
 
         LogLine summary(String what) {
-            String text = "suppressed " + suppressed + what + "; the last was: " + last.text();
+            String text = "suppressed " + lines.takeSuppressed() + what + "; the last was: " + last.text();
             return LogLine.now(last.level(), last.logger(), text);
         }
     }
@@ -79,13 +77,12 @@ final class LogRateLimiter {
     /** Starts the next window and returns one summary for each limit that was exceeded. */
     synchronized List<LogLine> endWindow() {
         List<LogLine> summaries = new ArrayList<>();
-        similar.values().removeIf(budget -> budget.suppressed == 0);
+        similar.values().removeIf(budget -> budget.lines.suppressed() == 0);
         for (Budget budget : similar.values()) {
             summaries.add(budget.summary(" similar lines"));
-            budget.suppressed = 0;
         }
         for (Budget budget : loggers.values()) {
-            if (budget.suppressed > 0) {
+            if (budget.lines.suppressed() > 0) {
                 summaries.add(budget.summary(" lines"));
             }
         }

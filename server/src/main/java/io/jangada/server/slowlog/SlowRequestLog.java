@@ -11,6 +11,7 @@ import io.grpc.Status;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.RequestTimer;
 import io.jangada.frontend.log.UserText;
+import io.jangada.node.internal.log.LogLimiter;
 import io.jangada.node.internal.timing.Phase;
 import io.jangada.server.audit.RequestSummary;
 import io.jangada.server.config.SlowRequestConfig;
@@ -49,11 +50,7 @@ public final class SlowRequestLog implements ServerInterceptor {
     private final LongSupplier nanoClock;
     private final Consumer<String> output;
     private final LongAdder slowRequests = new LongAdder();
-
-    // Guarded by this.
-    private long windowEndNanos;
-    private int linesInWindow;
-    private long suppressed;
+    private final LogLimiter lines;
 
     public SlowRequestLog(SlowRequestConfig config) {
         this(config, System::nanoTime, line -> LOG.log(System.Logger.Level.WARNING, line));
@@ -64,7 +61,7 @@ public final class SlowRequestLog implements ServerInterceptor {
         this.applyNanosMax = nanosOrNever(config.apply());
         this.nanoClock = nanoClock;
         this.output = output;
-        this.windowEndNanos = nanoClock.getAsLong();
+        this.lines = new LogLimiter(LINES_PER_WINDOW, Duration.ofNanos(WINDOW_NANOS), nanoClock);
     }
 
     private static long nanosOrNever(Duration threshold) {
@@ -198,31 +195,25 @@ public final class SlowRequestLog implements ServerInterceptor {
 
     /** The first line that is suppressed schedules the count, for the end of its window. */
     private synchronized boolean admitLine(CallContext call) {
-        long now = nanoClock.getAsLong();
-        if (now - windowEndNanos >= 0) {
+        if (lines.tryAcquire()) {
             reportSuppressed();
-            windowEndNanos = now + WINDOW_NANOS;
-            linesInWindow = 0;
-        }
-        if (linesInWindow < LINES_PER_WINDOW) {
-            linesInWindow++;
             return true;
         }
-        if (suppressed++ == 0) {
+        if (lines.suppressed() == 1) {
             Future<?> _ =
                     call.eventLoop()
                             .schedule(
                                     this::reportSuppressed,
-                                    windowEndNanos - now,
+                                    lines.nanosToWindowEnd(),
                                     TimeUnit.NANOSECONDS);
         }
         return false;
     }
 
     private synchronized void reportSuppressed() {
+        long suppressed = lines.takeSuppressed();
         if (suppressed > 0) {
             output.accept("suppressed " + suppressed + " more slow requests");
-            suppressed = 0;
         }
     }
 

@@ -2,10 +2,11 @@ package io.jangada.embedded.internal.group;
 
 import io.jangada.node.Clock;
 
+import io.jangada.node.internal.log.LogLimiter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ResourceBundle;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Names the group in a log line, and keeps a thousand groups from reporting the same event: routine
@@ -14,15 +15,10 @@ import java.util.concurrent.TimeUnit;
 public final class GroupLogs {
     static final int WARNINGS_PER_SECOND = 20;
 
-    private final Clock clock;
-
-    // Guarded by this.
-    private long secondStartNanos;
-    private int warnings;
+    private final LogLimiter warnings;
 
     public GroupLogs(Clock clock) {
-        this.clock = clock;
-        this.secondStartNanos = clock.now();
+        this.warnings = new LogLimiter(WARNINGS_PER_SECOND, Duration.ofSeconds(1), clock::now);
     }
 
     public Logger of(long group, Logger target) {
@@ -50,17 +46,8 @@ public final class GroupLogs {
     }
 
     private Level lower(Level level) {
-        return level == Level.INFO || (level == Level.WARNING && !admitWarning())
+        return level == Level.INFO || (level == Level.WARNING && !warnings.tryAcquire())
                 ? Level.DEBUG
                 : level;
-    }
-
-    private synchronized boolean admitWarning() {
-        long now = clock.now();
-        if (now - secondStartNanos >= TimeUnit.SECONDS.toNanos(1)) {
-            secondStartNanos = now;
-            warnings = 0;
-        }
-        return ++warnings <= WARNINGS_PER_SECOND;
     }
 }

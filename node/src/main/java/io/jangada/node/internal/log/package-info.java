@@ -1,8 +1,8 @@
 /**
  * Log lines for Raft events, written from a thread of their own so that a slow logger cannot stall
- * the member.
+ * the member, and the rate limit that all modules put on their lines.
  *
- * <p>Internal to Jangada: not exported, and outside the compatibility promise.
+ * <p>Internal to Jangada: outside the compatibility promise.
  */
 @NullMarked
 package io.jangada.node.internal.log;

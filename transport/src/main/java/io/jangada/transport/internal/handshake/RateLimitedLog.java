@@ -1,5 +1,6 @@
 package io.jangada.transport.internal.handshake;
 
+import io.jangada.node.internal.log.LogLimiter;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger;
@@ -17,22 +18,19 @@ import java.util.regex.Pattern;
 public final class RateLimitedLog {
 
     private static final int LINE_CHARACTERS_MAX = 1024;
-    private static final long REPEAT_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(10);
     static final int CONDITIONS_MAX = 64;
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
 
     private final Logger log;
     private final Level level;
-    private final long intervalNanos;
+    private final LogLimiter lines;
     private final LongSupplier clock;
     private final Executor writer;
     private final String prefix;
 
-    /** When each lasting condition was last logged, oldest first. */
-    private final LinkedHashMap<String, Long> conditions = new LinkedHashMap<>();
-
-    private long lastLoggedNanos;
-    private long suppressed;
+    /** The lasting conditions, in the order in which they were last logged. */
+    private final LinkedHashMap<String, LogLimiter> conditions = new LinkedHashMap<>();
 
     public RateLimitedLog(Logger log) {
         this(log, Runnable::run, "");
@@ -63,8 +61,7 @@ public final class RateLimitedLog {
         this.clock = clock;
         this.log = log;
         this.level = level;
-        this.intervalNanos = interval.toNanos();
-        this.lastLoggedNanos = clock.getAsLong() - intervalNanos;
+        this.lines = new LogLimiter(1, interval, clock);
     }
 
     /**
@@ -73,12 +70,11 @@ public final class RateLimitedLog {
      */
     public synchronized boolean tryReport(String condition) {
         String key = sanitize(condition);
-        long now = clock.getAsLong();
-        Long reportedNanos = conditions.get(key);
-        if (reportedNanos != null && now - reportedNanos < REPEAT_NANOS) {
+        LogLimiter repeats = conditions.computeIfAbsent(key, any -> new LogLimiter(1, REPEAT_INTERVAL, clock));
+        if (!repeats.tryAcquire()) {
             return false;
         }
-        conditions.putLast(key, now);
+        conditions.putLast(key, repeats);
         if (conditions.size() > CONDITIONS_MAX) {
             conditions.pollFirstEntry();
         }
@@ -97,15 +93,14 @@ public final class RateLimitedLog {
     public void warn(@Nullable String condition, String line) {
         long suppressedBefore;
         synchronized (this) {
-            long now = clock.getAsLong();
-            if (now - lastLoggedNanos < intervalNanos
-                    || (condition != null && !tryReport(condition))) {
-                suppressed++;
+            if (lines.hasRoom() && condition != null && !tryReport(condition)) {
+                lines.suppress();
                 return;
             }
-            lastLoggedNanos = now;
-            suppressedBefore = suppressed;
-            suppressed = 0;
+            if (!lines.tryAcquire()) {
+                return;
+            }
+            suppressedBefore = lines.takeSuppressed();
         }
         String tail =
                 suppressedBefore == 0

@@ -1,14 +1,14 @@
 package io.jangada.transport.internal.socket;
 
+import io.jangada.node.internal.log.LogLimiter;
 import io.jangada.transport.PeerSockets;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
@@ -24,14 +24,11 @@ public final class GrpcLogThrottle {
                     "NettyServerTransport.connections",
                     "NettyServerHandler",
                     "NettyServerStream");
-    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     // Strong references: java.util.logging discards an unreferenced logger along with its filter.
     private static final Set<Logger> LOGGERS = ConcurrentHashMap.newKeySet();
 
-    // Any thread may log; a compare-and-set picks the one that does in each second.
-    private static final AtomicLong LAST_LOGGED_NANOS =
-            new AtomicLong(System.nanoTime() - INTERVAL_NANOS);
+    private static final LogLimiter LINES = new LogLimiter(1, Duration.ofSeconds(1), System::nanoTime);
 
     private GrpcLogThrottle() {}
 
@@ -50,9 +47,7 @@ public final class GrpcLogThrottle {
     }
 
     public static boolean tryPass(LogRecord line) {
-        long last = LAST_LOGGED_NANOS.get();
-        long now = System.nanoTime();
-        if (now - last < INTERVAL_NANOS || !LAST_LOGGED_NANOS.compareAndSet(last, now)) {
+        if (!LINES.tryAcquire()) {
             return false;
         }
         Throwable thrown = line.getThrown();
