@@ -7,13 +7,17 @@ import com.sun.source.tree.IdentifierTree;
 import com.sun.source.tree.MemberReferenceTree;
 import com.sun.source.tree.MemberSelectTree;
 import com.sun.source.tree.MethodInvocationTree;
+import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.SynchronizedTree;
 import com.sun.source.tree.Tree;
+import com.sun.source.tree.VariableTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.SourcePositions;
 import com.sun.source.util.TreeScanner;
 import com.sun.source.util.Trees;
 
+import java.util.HashSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -31,7 +35,8 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
 /**
- * Source rules that need a syntax tree: no sleeping or disabled tests, no locks in pure modules.
+ * Source rules that need a syntax tree: no sleeping or disabled tests, no locks in pure modules, no
+ * searching of exception messages.
  */
 final class JavaSourceRules {
     /**
@@ -43,6 +48,13 @@ final class JavaSourceRules {
 
     /** An engine may block, so the one in memory may have a lock. */
     private static final String STORAGE_PORT = "kv/src/main/java/io/jangada/kv/engine/";
+
+    /** These search texts that are fixed English: etcd's, RocksDB's, and those of another host. */
+    private static final Pattern MAY_SEARCH_MESSAGES =
+            Pattern.compile("client/.*|.*/(RocksDbErrors|HostCalls)\\.java");
+
+    private static final Set<String> STRING_SEARCHES =
+            Set.of("contains", "startsWith", "endsWith", "equals", "equalsIgnoreCase", "matches", "indexOf", "lastIndexOf");
 
     private JavaSourceRules() {}
 
@@ -84,6 +96,9 @@ final class JavaSourceRules {
         private final String module;
         private final boolean test;
 
+        /** The variables of the current method that were initialized from a message. */
+        private final Set<String> messages = new HashSet<>();
+
         RuleScanner(
                 String path,
                 CompilationUnitTree unit,
@@ -103,7 +118,51 @@ final class JavaSourceRules {
             if (test && name(call.getMethodSelect()).equals("sleep")) {
                 report(call, "tests must not sleep; wait for a condition instead");
             }
+            if (!test && searchesMessage(call) && !MAY_SEARCH_MESSAGES.matcher(path).matches()) {
+                report(call, "do not search an exception's message; use its type, a sealed cause or OsError");
+            }
             return super.visitMethodInvocation(call, null);
+        }
+
+        /** Whether the call compares a message with a literal, or matches a pattern against it. */
+        private boolean searchesMessage(MethodInvocationTree call) {
+            if (!(call.getMethodSelect() instanceof MemberSelectTree method) || call.getArguments().isEmpty()) {
+                return false;
+            }
+            ExpressionTree receiver = method.getExpression();
+            ExpressionTree argument = call.getArguments().getFirst();
+            if (name(method).equals("matcher")) {
+                return isMessage(argument);
+            }
+            return STRING_SEARCHES.contains(name(method))
+                    && ((isMessage(receiver) && argument.getKind() == Tree.Kind.STRING_LITERAL)
+                            || (receiver.getKind() == Tree.Kind.STRING_LITERAL && isMessage(argument)));
+        }
+
+        private boolean isMessage(@Nullable ExpressionTree expression) {
+            return switch (expression) {
+                case IdentifierTree variable -> messages.contains(name(variable));
+                case MemberSelectTree select -> isMessage(select.getExpression());
+                case MethodInvocationTree call ->
+                        name(call.getMethodSelect()).matches("get(Localized)?Message")
+                                || isMessage(call.getMethodSelect())
+                                || call.getArguments().stream().anyMatch(this::isMessage);
+                case null, default -> false;
+            };
+        }
+
+        @Override
+        public @Nullable Void visitMethod(MethodTree method, @Nullable Void nothing) {
+            messages.clear();
+            return super.visitMethod(method, null);
+        }
+
+        @Override
+        public @Nullable Void visitVariable(VariableTree variable, @Nullable Void nothing) {
+            if (isMessage(variable.getInitializer())) {
+                messages.add(variable.getName().toString());
+            }
+            return super.visitVariable(variable, null);
         }
 
         @Override

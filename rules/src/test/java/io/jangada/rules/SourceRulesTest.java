@@ -134,6 +134,26 @@ final class SourceRulesTest {
     }
 
     @Test
+    void reportsSearchOfExceptionMessage() {
+        String source =
+                """
+                class A {
+                    boolean one(Exception e) { return e.getMessage().contains("No space"); }
+                    boolean two(Exception e) { return FULL.matcher(e.getMessage()).find(); }
+                    boolean three(Exception e) { return "No space".equals(e.getMessage()); }
+                    boolean four(Exception e) {
+                        String text = String.valueOf(e.getMessage()).toLowerCase();
+                        return text.startsWith("no space");
+                    }
+                    boolean other(String text) { return text.startsWith("no space"); }
+                }
+                """;
+        assertThat(java("node/src/main/A.java", source)).hasSize(4);
+        assertThat(java("node/src/test/A.java", source)).isEmpty();
+        assertThat(java("client/src/main/A.java", source)).isEmpty();
+    }
+
+    @Test
     void reportsSyntaxError() {
         assertThat(java("kv/src/main/A.java", "class A { int a( { }")).isNotEmpty();
     }
