@@ -16,17 +16,17 @@ import com.sun.source.util.SourcePositions;
 import com.sun.source.util.TreeScanner;
 import com.sun.source.util.Trees;
 
-import java.util.HashSet;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 import javax.tools.DiagnosticCollector;
 import javax.tools.JavaCompiler;
@@ -54,7 +54,15 @@ final class JavaSourceRules {
             Pattern.compile("client/.*|.*/(RocksDbErrors|HostCalls)\\.java");
 
     private static final Set<String> STRING_SEARCHES =
-            Set.of("contains", "startsWith", "endsWith", "equals", "equalsIgnoreCase", "matches", "indexOf", "lastIndexOf");
+            Set.of(
+                    "contains",
+                    "startsWith",
+                    "endsWith",
+                    "equals",
+                    "equalsIgnoreCase",
+                    "matches",
+                    "indexOf",
+                    "lastIndexOf");
 
     private JavaSourceRules() {}
 
@@ -119,14 +127,18 @@ final class JavaSourceRules {
                 report(call, "tests must not sleep; wait for a condition instead");
             }
             if (!test && searchesMessage(call) && !MAY_SEARCH_MESSAGES.matcher(path).matches()) {
-                report(call, "do not search an exception's message; use its type, a sealed cause or OsError");
+                report(
+                        call,
+                        "do not search an exception's message; use its type, a sealed cause or"
+                                + " OsError");
             }
             return super.visitMethodInvocation(call, null);
         }
 
         /** Whether the call compares a message with a literal, or matches a pattern against it. */
         private boolean searchesMessage(MethodInvocationTree call) {
-            if (!(call.getMethodSelect() instanceof MemberSelectTree method) || call.getArguments().isEmpty()) {
+            if (!(call.getMethodSelect() instanceof MemberSelectTree method)
+                    || call.getArguments().isEmpty()) {
                 return false;
             }
             ExpressionTree receiver = method.getExpression();
@@ -136,7 +148,8 @@ final class JavaSourceRules {
             }
             return STRING_SEARCHES.contains(name(method))
                     && ((isMessage(receiver) && argument.getKind() == Tree.Kind.STRING_LITERAL)
-                            || (receiver.getKind() == Tree.Kind.STRING_LITERAL && isMessage(argument)));
+                            || (receiver.getKind() == Tree.Kind.STRING_LITERAL
+                                    && isMessage(argument)));
         }
 
         private boolean isMessage(@Nullable ExpressionTree expression) {

@@ -3,6 +3,7 @@ package io.jangada.server.log;
 import ch.qos.logback.classic.Level;
 
 import io.jangada.node.internal.log.LogLimiter;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,7 +44,12 @@ final class LogRateLimiter {
         }
 
         LogLine summary(String what) {
-            String text = "suppressed " + lines.takeSuppressed() + what + "; the last was: " + last.text();
+            String text =
+                    "suppressed "
+                            + lines.takeSuppressed()
+                            + what
+                            + "; the last was: "
+                            + last.text();
             return LogLine.now(last.level(), last.logger(), text);
         }
     }

@@ -159,6 +159,19 @@ final class StoreDirectoryTest {
     }
 
     @Test
+    void choosesTheRemedyByWhatIsWrongWithTheLog() throws Exception {
+        Path twin = folder.resolve("twin");
+        start(data).close();
+        start(twin).close();
+        Path vote = data.resolve("member/vote");
+
+        Files.delete(vote);
+        assertRefused("vote are lost; if the other members have a quorum, move ");
+        Files.copy(twin.resolve("member/vote"), vote);
+        assertRefused("belongs to another member; " + DirectoryLayout.MERGED_ADVICE);
+    }
+
+    @Test
     void keepsItsStoreWhenANewClusterIsForced() throws Exception {
         fill(data, COMPACTING);
 

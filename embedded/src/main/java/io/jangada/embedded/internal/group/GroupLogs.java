@@ -1,8 +1,8 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.node.Clock;
-
 import io.jangada.node.internal.log.LogLimiter;
+
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -2,9 +2,10 @@ package io.jangada.node.internal.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 
 final class LogLimiterTest {
     // The clock's origin is arbitrary, so it may overflow within a window.

@@ -1,6 +1,7 @@
 package io.jangada.transport.internal.handshake;
 
 import io.jangada.node.internal.log.LogLimiter;
+
 import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger;
@@ -70,7 +71,8 @@ public final class RateLimitedLog {
      */
     public synchronized boolean tryReport(String condition) {
         String key = sanitize(condition);
-        LogLimiter repeats = conditions.computeIfAbsent(key, any -> new LogLimiter(1, REPEAT_INTERVAL, clock));
+        LogLimiter repeats =
+                conditions.computeIfAbsent(key, any -> new LogLimiter(1, REPEAT_INTERVAL, clock));
         if (!repeats.tryAcquire()) {
             return false;
         }

@@ -28,7 +28,8 @@ public final class GrpcLogThrottle {
     // Strong references: java.util.logging discards an unreferenced logger along with its filter.
     private static final Set<Logger> LOGGERS = ConcurrentHashMap.newKeySet();
 
-    private static final LogLimiter LINES = new LogLimiter(1, Duration.ofSeconds(1), System::nanoTime);
+    private static final LogLimiter LINES =
+            new LogLimiter(1, Duration.ofSeconds(1), System::nanoTime);
 
     private GrpcLogThrottle() {}
 
