@@ -124,8 +124,8 @@ public final class CompatibilityTest {
     void everyListedMetricOccursInATest() throws IOException {
         Set<String> untested = listedMetrics();
         assertThat(untested).isNotEmpty();
-        for (String module : List.of("server", "e2e")) {
-            try (Stream<Path> files = Files.walk(Path.of("..", module, "src"))) {
+        for (String sources : List.of("src", "../e2e/src")) {
+            try (Stream<Path> files = Files.walk(Path.of(sources))) {
                 for (Path file : files.toList()) {
                     if (file.toString().matches(".*(Test|IT)\\.java")) {
                         untested.removeIf(Files.readString(file)::contains);
