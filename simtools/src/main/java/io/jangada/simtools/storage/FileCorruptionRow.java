@@ -168,6 +168,24 @@ public final class FileCorruptionRow extends ScoreboardRow {
         return parts;
     }
 
+    /**
+     * One part for each byte that a member with peers has written to its log. Most bytes are zeros.
+     */
+    static List<Part> writtenLogBytes() {
+        List<Part> parts = new ArrayList<>();
+        StoredDirectory directory = afterCleanShutdown(false);
+        for (String file : directory.disk.files()) {
+            byte[] bytes = directory.disk.contents(file);
+            for (int at = 0; at < bytes.length && file.startsWith("segment"); at++) {
+                int offset = at;
+                if (bytes[at] != 0) {
+                    parts.add(tally -> corruptRange(directory, file, offset, offset + 1, tally));
+                }
+            }
+        }
+        return parts;
+    }
+
     private static void corruptRange(
             StoredDirectory directory, String file, int from, int to, RowTally tally) {
         for (int at = from; at < to; at++) {

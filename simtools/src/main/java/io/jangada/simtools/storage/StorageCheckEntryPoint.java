@@ -12,10 +12,11 @@ public final class StorageCheckEntryPoint {
     private StorageCheckEntryPoint() {}
 
     /**
-     * Runs {@code spec}, which is {@code cuts}, {@code damages} or {@code matrix} followed by a
-     * number n; every n-th part of that row runs. With {@code divergent}, {@code snapshots} or
-     * {@code helical}, the first n cases of each scenario of row 3, 5 or 7 run. Returns null if
-     * there is no violation, otherwise the invariant, the number of parts run and a description.
+     * Runs {@code spec}, which is {@code cuts}, {@code damages}, {@code records} or {@code matrix}
+     * followed by a number n; every n-th part of that row runs. With {@code divergent}, {@code
+     * snapshots} or {@code helical}, the first n cases of each scenario of row 3, 5 or 7 run.
+     * Returns null if there is no violation, otherwise the invariant, the number of parts run and a
+     * description.
      *
      * @throws IllegalArgumentException if {@code spec} has any other form
      */
@@ -28,6 +29,7 @@ public final class StorageCheckEntryPoint {
         return switch (words[0]) {
             case "cuts" -> firstViolation("I9", new WalPowerCutRow().parts(), step);
             case "damages" -> firstViolation("I20", new FileCorruptionRow().parts(), step);
+            case "records" -> firstViolation("I20", FileCorruptionRow.writtenLogBytes(), step);
             case "matrix" -> firstViolation("I11", new CorruptionMatrixRow().parts(), step);
             case "divergent" -> firstBrokenRule(RepairRow.of(3).sample(step));
             case "snapshots" -> firstBrokenRule(RepairRow.of(5).sample(step));

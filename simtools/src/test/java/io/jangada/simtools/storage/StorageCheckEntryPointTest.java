@@ -12,6 +12,7 @@ final class StorageCheckEntryPointTest {
     void findsNoViolationInUnmutatedLog() {
         assertThat(StorageCheckEntryPoint.run("cuts 40")).isNull();
         assertThat(StorageCheckEntryPoint.run("damages 400")).isNull();
+        assertThat(StorageCheckEntryPoint.run("records 50")).isNull();
         assertThat(StorageCheckEntryPoint.run("matrix 1000")).isNull();
     }
 
