@@ -7,7 +7,7 @@ import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Set;
+import java.util.List;
 
 /**
  * Decides at a start whether the log has to begin anew after a durable state machine's position.
@@ -38,7 +38,7 @@ final class LogRebase {
         Status status = raft.status();
         long last = status.lastLogIndex();
         // The log of a member that may not vote can end in an outdated configuration.
-        boolean sole = state.mayVote() && raft.members().all().equals(Set.of(status.self()));
+        boolean sole = state.mayVote() && List.copyOf(raft.members().all()).equals(List.of(status.self()));
         if (!sole || state.isPrefixLost() || index <= status.snapshotIndex()) {
             return;
         }
