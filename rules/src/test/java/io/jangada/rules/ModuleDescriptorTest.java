@@ -3,17 +3,23 @@ package io.jangada.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Each library module exports all of its API and none of its internals. */
 final class ModuleDescriptorTest {
+    /** Spring Boot's jars are no modules, so the starter has no descriptor either. */
+    static Stream<String> modules() {
+        return ApiSnapshot.LIBRARY_MODULES.stream().filter(module -> !module.equals("spring"));
+    }
+
     @ParameterizedTest
-    @FieldSource("io.jangada.rules.ApiSnapshot#LIBRARY_MODULES")
+    @MethodSource("modules")
     void exportsExactlyTheApiPackages(String module) {
         Path classes = ProjectModule.root().resolve(module).resolve("target/classes");
         ModuleDescriptor descriptor =

@@ -38,7 +38,8 @@ final class LogRebase {
         Status status = raft.status();
         long last = status.lastLogIndex();
         // The log of a member that may not vote can end in an outdated configuration.
-        boolean sole = state.mayVote() && List.copyOf(raft.members().all()).equals(List.of(status.self()));
+        boolean sole =
+                state.mayVote() && List.copyOf(raft.members().all()).equals(List.of(status.self()));
         if (!sole || state.isPrefixLost() || index <= status.snapshotIndex()) {
             return;
         }
