@@ -1,5 +1,6 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.host.LogLimits;
 import io.jangada.node.RaftCodec;
 import io.jangada.node.TypedStateMachine;
 
@@ -31,7 +32,7 @@ final class WordCounts implements TypedStateMachine<String, Long> {
         return builder()
                 .cluster("test")
                 .self(id)
-                .directory(cluster.directory(id))
+                .directory(cluster.directory(id)).logLimits(LogLimits.SMALL_SEGMENTS)
                 .electionTimeout(Duration.ofMillis(400))
                 .requestTimeout(TestCluster.PATIENCE);
     }
