@@ -32,7 +32,8 @@ final class WordCounts implements TypedStateMachine<String, Long> {
         return builder()
                 .cluster("test")
                 .self(id)
-                .directory(cluster.directory(id)).logLimits(LogLimits.SMALL_SEGMENTS)
+                .directory(cluster.directory(id))
+                .logLimits(LogLimits.SMALL_SEGMENTS)
                 .electionTimeout(Duration.ofMillis(400))
                 .requestTimeout(TestCluster.PATIENCE);
     }

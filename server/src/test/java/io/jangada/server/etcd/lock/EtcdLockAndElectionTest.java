@@ -4,8 +4,8 @@ import io.grpc.Channel;
 import io.jangada.server.support.RealEtcd;
 
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -13,15 +13,15 @@ import java.util.Objects;
 
 /** Runs the lock and election tests against a real etcd, to confirm their expectations. */
 final class EtcdLockAndElectionTest extends LockAndElectionContract {
-    @TempDir Path directory;
+
     private @Nullable RealEtcd etcd;
 
-    @BeforeEach
-    void startEtcd() throws Exception {
+    @BeforeAll
+    void startEtcd(@TempDir Path directory) throws Exception {
         etcd = RealEtcd.start(directory);
     }
 
-    @AfterEach
+    @AfterAll
     void stop() {
         if (etcd != null) {
             etcd.close();

@@ -10,6 +10,7 @@ import io.grpc.Channel;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.LeaseGrantRequest;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
+import io.jangada.api.etcdserverpb.LeaseLeasesRequest;
 import io.jangada.api.etcdserverpb.LeaseRevokeRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.v3electionpb.CampaignRequest;
@@ -26,17 +27,30 @@ import io.jangada.api.v3lockpb.LockResponse;
 import io.jangada.api.v3lockpb.UnlockRequest;
 import io.jangada.testing.Await;
 
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Tests of locks and elections that run against both Jangada and etcd. */
+/** Tests of locks and elections that run against both Jangada and etcd. They share one server. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class LockAndElectionContract {
     private static final ByteString NAME = ByteString.copyFromUtf8("name");
 
     abstract Channel channel();
+
+    /** Every key belongs to a lease, and no two tests use the same lease ID. */
+    @AfterEach
+    void revokeAllLeases() throws InterruptedException {
+        LeaseGrpc.newBlockingStub(channel())
+                .leaseLeases(LeaseLeasesRequest.getDefaultInstance())
+                .getLeasesList()
+                .forEach(lease -> revoke(lease.getID()));
+        awaitKeys(0);
+    }
 
     long lease(long id) {
         return LeaseGrpc.newBlockingStub(channel())

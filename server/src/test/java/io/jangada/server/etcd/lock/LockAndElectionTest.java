@@ -16,8 +16,8 @@ import io.jangada.api.v3electionpb.ProclaimRequest;
 import io.jangada.api.v3lockpb.LockResponse;
 import io.jangada.server.support.TestMember;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,15 +26,15 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Runs the lock and election tests against Jangada, and adds some that only apply to it. */
 final class LockAndElectionTest extends LockAndElectionContract {
-    @TempDir Path directory;
+
     private TestMember member;
 
-    @BeforeEach
-    void start() throws Exception {
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
         member = TestMember.start(directory);
     }
 
-    @AfterEach
+    @AfterAll
     void stop() {
         member.close();
     }
