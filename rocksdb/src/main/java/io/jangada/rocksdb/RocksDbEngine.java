@@ -47,7 +47,7 @@ final class RocksDbEngine implements StorageEngine {
     private final DiskSpace space;
     private final DamageRecord damage;
     private final LongKeyLimit longKeys;
-    private final KeyFileSizer keyFiles;
+    private final LongKeyLayout keyLayout;
     private final SmallFileMerger merger;
     private final BatchEncoder batches;
     private final RocksDbReader reader;
@@ -76,8 +76,8 @@ final class RocksDbEngine implements StorageEngine {
             NativeDatabase database, RocksDbDirectory owner, DiskSpace space, DamageRecord damage) {
         this.space = space;
         this.damage = damage;
-        this.longKeys = new LongKeyLimit(database, owner.memoryBytes());
-        this.keyFiles = new KeyFileSizer(database, owner.memoryBytes());
+        this.keyLayout = new LongKeyLayout(database, owner.memoryBytes());
+        this.longKeys = new LongKeyLimit(database, keyLayout, owner.memoryBytes());
         this.merger = new SmallFileMerger(database, space);
         this.batches = new BatchEncoder(database);
         this.database = database;
@@ -106,9 +106,9 @@ final class RocksDbEngine implements StorageEngine {
     }
 
     private void updateKeyLimit() {
-        longKeys.update(property("rocksdb.live-sst-files-size"));
-        if (longKeys.hasManyLongKeys()) {
-            keyFiles.shrink();
+        longKeys.update(property("rocksdb.current-super-version-number"));
+        if (longKeys.needsMerges() && !owner.isReadOnly()) {
+            requestMerge();
         }
     }
 
@@ -175,7 +175,7 @@ final class RocksDbEngine implements StorageEngine {
     @Override
     public void write(WriteBatch batch) {
         owner.requireWritable();
-        keyFiles.beforeWrite(batch);
+        keyLayout.beforeWrite(batch);
         unmeasuredBytes += batch.bytes();
         if (unmeasuredBytes >= MEASURE_INTERVAL_BYTES) {
             unmeasuredBytes = 0;
@@ -206,6 +206,7 @@ final class RocksDbEngine implements StorageEngine {
         try {
             compactor.execute(() -> {
                 mergeQueued.set(false);
+                longKeys.takeMerges().forEach(merger::merge);
                 merger.mergeAll();
             });
         } catch (RejectedExecutionException ignored) {
@@ -225,7 +226,7 @@ final class RocksDbEngine implements StorageEngine {
                         options.setWaitForFlush(true).setAllowWriteStall(true), database.families);
             }
         });
-        keyFiles.onFlushed();
+        keyLayout.onFlushed();
     }
 
     @Override

@@ -31,7 +31,7 @@ final class RocksDbOptions implements AutoCloseable {
     /** Fixed, because a checkpoint may go to a member with an older RocksDB. */
     private static final int TABLE_FORMAT_VERSION = 6;
 
-    static final long KEY_FILE_BYTES = 16L << 20;
+    private static final long KEY_FILE_BYTES = 16L << 20;
 
     private static final int OPEN_FILES_MAX = 256;
     private static final long WRITE_BUFFER_BYTES_MAX = 128L << 20;

@@ -1,5 +1,7 @@
 package io.jangada.rocksdb;
 
+import io.jangada.kv.engine.Table;
+
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactionOptions;
 import org.rocksdb.CompressionType;
@@ -46,6 +48,25 @@ final class SmallFileMerger {
             while (merged && hasRoom()) {
                 merged = mergeOneRun(family);
             }
+        }
+    }
+
+    /**
+     * Merges the files of {@link Table#KEYS} whose bounds take much memory, if the disk has room.
+     */
+    void merge(LongKeyLimit.Run run) {
+        if (space.measure() < space.headroomBytes() + run.diskBytes() || !database.tryAcquire()) {
+            return;
+        }
+        try {
+            merge(database.family(Table.KEYS), run.names(), run.level());
+        } catch (RocksDBException error) {
+            LOG.log(
+                    Level.DEBUG,
+                    "files of long keys in " + database.directory + " not merged",
+                    error);
+        } finally {
+            database.release();
         }
     }
 

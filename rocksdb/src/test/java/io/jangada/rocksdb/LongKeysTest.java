@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -12,6 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 class LongKeysTest {
     private RocksDbDirectory directory;
@@ -31,41 +34,53 @@ class LongKeysTest {
     }
 
     @Test
-    void indexOfAFileStaysBoundedWhenKeysCompressWell() throws RocksDBException {
+    void storesManyKeysThatShareALongPrefixWithASmallIndex() throws RocksDBException {
         String prefix = "k".repeat(30_000);
         for (int i = 0; i < 2000; i++) {
             Records.put(engine, prefix + (i * 7919 % 2000), "v");
         }
         engine.reclaimSpace().join();
-        assertThat(engine.tableFiles()).isNotEmpty();
-        for (Path file : engine.tableFiles()) {
-            assertThat(TableVerifier.properties(file).getIndexSize()).isBetween(1L, 32L << 20);
+        engine.flush().join();
+
+        assertSmallIndexes();
+        assertThat(engine.keyBytesMax()).isEqualTo(Integer.MAX_VALUE);
+        assertThat(engine.get(Table.KEYS, Records.bytes(prefix + 1234))).isNotNull();
+    }
+
+    /** RocksDB moves files of ascending keys down without merging them. */
+    @Test
+    void mergesFilesWhoseBoundsWouldUseUpTheMemory() {
+        for (int i = 10; i < 30; i++) {
+            Records.put(engine, "k".repeat(1 << 20) + i, "v");
+            engine.flush().join();
+            Await.until("the files are merged", () -> engine.tableFiles().size() <= 3);
+            assertThat(engine.keyBytesMax()).isEqualTo(Integer.MAX_VALUE);
         }
     }
 
+    /** Only all of a pair's common prefix separates it, and no other pair shares that. */
     @Test
-    void longKeysAreRefusedUntilTheFilesThatTheyBoundAreGone() {
-        String key = "k".repeat(1 << 20);
-        Records.put(engine, key, "v");
-        Records.put(engine, "a", "v");
-        engine.flush().join();
+    void refusesLongKeysWhileTheirIndexesUseUpTheMemory() {
+        List<String> keys = new ArrayList<>();
+        while (engine.keyBytesMax() == Integer.MAX_VALUE) {
+            assertThat(keys).hasSizeLessThan(100);
+            String prefix = keys.size() + "k".repeat(500_000);
+            for (String key : List.of(prefix + "a", prefix + "c")) {
+                Records.put(engine, key, "v");
+                keys.add(key);
+            }
+            engine.flush().join();
+        }
+        assertThat(keys).hasSizeGreaterThan(10);
         assertThat(engine.keyBytesMax()).isEqualTo(LongKeyLimit.SHORT_KEY_BYTES_MAX);
 
         WriteBatch batch = new WriteBatch();
-        batch.delete(Table.KEYS, Records.bytes(key));
-        batch.delete(Table.KEYS, Records.bytes("a"));
+        keys.forEach(key -> batch.delete(Table.KEYS, Records.bytes(key)));
         engine.write(batch);
         engine.reclaimSpace().join();
         engine.flush().join();
 
         assertThat(engine.keyBytesMax()).isEqualTo(Integer.MAX_VALUE);
-    }
-
-    @Test
-    void theLongestKeysAreRefusedFirst() {
-        Records.put(engine, "k".repeat(200_000), "v");
-        engine.flush().join();
-        assertThat(engine.keyBytesMax()).isEqualTo(LongKeyLimit.MEDIUM_KEY_BYTES_MAX);
     }
 
     @Test

@@ -14,37 +14,12 @@ import java.util.stream.Stream;
 
 /** Refuses puts whose keys the engine has no memory for; see {@link StorageEngine#keyBytesMax}. */
 final class KeyLengthLimit {
-    /** The longest key below the default budget. */
-    static final int SMALL_BUDGET_KEY_BYTES_MAX = 128 << 10;
-
     private KeyLengthLimit() {}
 
     /** Returns the error for {@code command}, or null if it may be proposed. */
     static @Nullable Status check(
             MemoryBudget budget, Command command, @Nullable StorageEngine engine) {
-        if (engine == null) {
-            return null;
-        }
-        Status tooLong = checkBudget(command, budget.totalBytes());
-        return tooLong != null ? tooLong : check(budget, command, engine.keyBytesMax());
-    }
-
-    /**
-     * The engine notices long keys only after a flush, whose copies of them a small budget cannot
-     * hold.
-     */
-    static @Nullable Status checkBudget(Command command, long budgetBytes) {
-        if (budgetBytes >= MemoryBudget.DEFAULT_BYTES
-                || !(command instanceof Operation operation)
-                || longestKeyPut(operation) <= SMALL_BUDGET_KEY_BYTES_MAX) {
-            return null;
-        }
-        return Status.RESOURCE_EXHAUSTED.withDescription(
-                "etcdserver: key is too long: keys above %d bytes need --%s=%d or more"
-                        .formatted(
-                                SMALL_BUDGET_KEY_BYTES_MAX,
-                                MemoryBudget.FLAG,
-                                MemoryBudget.DEFAULT_BYTES));
+        return engine == null ? null : check(budget, command, engine.keyBytesMax());
     }
 
     static @Nullable Status check(MemoryBudget budget, Command command, int keyBytesMax) {

@@ -27,17 +27,4 @@ final class KeyLengthLimitTest {
         assertThat(KeyLengthLimit.check(MemoryBudget.ofJvm(), DeleteRange.of(Span.of(key)), 4))
                 .isNull();
     }
-
-    @Test
-    void refusesVeryLongKeysOnlyBelowTheDefaultBudget() {
-        Key key = Key.of("k".repeat(KeyLengthLimit.SMALL_BUDGET_KEY_BYTES_MAX));
-        Put tooLong = Put.of(key.successor(), Value.EMPTY);
-
-        assertThat(KeyLengthLimit.checkBudget(Put.of(key, Value.EMPTY), MemoryBudget.BYTES_MIN))
-                .isNull();
-        assertThat(KeyLengthLimit.checkBudget(tooLong, MemoryBudget.BYTES_MIN))
-                .asString()
-                .contains("keys above 131072 bytes need --memory-budget-bytes=536870912");
-        assertThat(KeyLengthLimit.checkBudget(tooLong, MemoryBudget.DEFAULT_BYTES)).isNull();
-    }
 }
