@@ -58,7 +58,7 @@ final class EveryRouteScenario {
         this.client = client;
         this.routes = routes;
         long accountBytes = MetricsScraper.read(member.endpoint(), "jangada_memory_account_bytes");
-        int elementsMax = Math.toIntExact(RequestCost.elementsMax(accountBytes));
+        int elementsMax = Math.toIntExact(RequestCost.elementsGuaranteed(accountBytes));
         protobuf = new RequestGenerator(RequestEncoding.PROTOBUF, elementsMax);
         json = new RequestGenerator(RequestEncoding.JSON, elementsMax);
     }

@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.frontend.memory.HeapCost;
+import io.jangada.frontend.memory.MemoryAccount;
 
 import java.io.IOException;
 
@@ -23,7 +24,7 @@ public final class RequestCost {
     /** A nested message or an unknown field, with what the store makes of it. */
     static final int ELEMENT_BYTES = 384;
 
-    /** The elements of one request may take this fraction of the account. */
+    /** The heap has room for elements of this fraction of the account even if that is full. */
     private static final int ACCOUNT_DIVISOR = 3;
 
     /** Deeper than any parser goes, which then reports the request. */
@@ -40,7 +41,25 @@ public final class RequestCost {
 
     /** Returns the most elements that one request may have on a member with this account. */
     public static long elementsMax(long accountBytes) {
-        return accountBytes / ACCOUNT_DIVISOR / ELEMENT_BYTES;
+        return accountBytes / ELEMENT_BYTES;
+    }
+
+    /** Returns the elements that one request may have however full the account is. */
+    public static long elementsGuaranteed(long accountBytes) {
+        return elementsMax(accountBytes) / ACCOUNT_DIVISOR;
+    }
+
+    /**
+     * Returns how many of the elements that a request has just reserved may be parsed. The account
+     * grants one large request at a time whatever is free, so the reservation alone does not tell.
+     */
+    public static long elementsAffordable(MemoryAccount account, long reservedElements) {
+        long guaranteed = elementsGuaranteed(account.totalBytes());
+        if (reservedElements <= guaranteed) {
+            return guaranteed; // An ordinary request takes no lock.
+        }
+        long uncovered = Math.ceilDiv(account.overdraftBytes(), ELEMENT_BYTES);
+        return Math.max(guaranteed, reservedElements - uncovered);
     }
 
     /** Returns the error for a request with more than {@link #elementsMax} elements. */

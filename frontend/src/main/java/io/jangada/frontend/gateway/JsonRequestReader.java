@@ -14,6 +14,8 @@ import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.RequestBody;
 import io.jangada.frontend.http.RequestSource;
 import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpHeaderNames;
 
@@ -188,13 +190,23 @@ final class JsonRequestReader implements RequestBody.Listener {
         received = null;
         deliveredAny = true;
         demand--;
+        MemoryAccount account = memory.client().account();
+        long reserved = Math.min(text.elementsMax(), elementsMax);
+        long affordable = RequestCost.elementsAffordable(account, reserved);
+        boolean isShort = affordable < reserved;
         JsonRequestParser parser =
-                new JsonRequestParser(text.utf8(), call.requestPrototype(), elementsMax);
+                new JsonRequestParser(
+                        text.utf8(), call.requestPrototype(), isShort ? affordable : elementsMax);
         Message request;
         try {
             request = parser.parse();
         } catch (StatusRuntimeException invalid) {
-            call.abort(invalid.getStatus());
+            if (isShort && parser.elements() > affordable) {
+                account.reportShortage(MemoryKind.REQUESTS);
+                call.abort(RequestErrors.NO_MEMORY);
+            } else {
+                call.abort(invalid.getStatus());
+            }
             return;
         }
         upload.release();

@@ -9,6 +9,7 @@ import io.jangada.frontend.admission.RequestErrors;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.RequestBody;
 import io.jangada.frontend.memory.CallMemory;
+import io.jangada.frontend.memory.MemoryKind;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ final class GrpcRequestReader implements RequestBody.Listener {
     private final boolean singleRequest;
     private State state = State.PREFIX;
     private int length;
+    private int elements;
     private MessageDeframer.@Nullable Message received;
     private long demand;
 
@@ -145,8 +147,9 @@ final class GrpcRequestReader implements RequestBody.Listener {
     private void reserveParsed() {
         state = State.AWAITING_PARSE;
         try {
-            long bytes = parser.measure(Objects.requireNonNull(received));
-            if (memory.reserveRequest(bytes, this::onWaitEnded)) {
+            RequestParser.Cost cost = parser.measure(Objects.requireNonNull(received));
+            elements = (int) Math.min(cost.elements(), Integer.MAX_VALUE);
+            if (memory.reserveRequest(cost.bytes(), this::onWaitEnded)) {
                 deliver();
             } else {
                 body.pause();
@@ -168,6 +171,11 @@ final class GrpcRequestReader implements RequestBody.Listener {
     }
 
     private void deliver() {
+        if (elements > RequestCost.elementsAffordable(memory.client().account(), elements)) {
+            memory.client().account().reportShortage(MemoryKind.REQUESTS);
+            call.abort(RequestErrors.NO_MEMORY);
+            return;
+        }
         Object request;
         try {
             request = parser.parse(Objects.requireNonNull(received));

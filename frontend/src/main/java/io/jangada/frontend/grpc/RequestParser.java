@@ -36,8 +36,11 @@ record RequestParser(
     /** Protobuf has no exception type for its recursion limit. */
     private static final String TOO_DEEP = "too many levels of nesting";
 
-    /** Returns the heap that {@code message} takes once it is parsed, without allocating it. */
-    long measure(MessageDeframer.Message message) {
+    /** The heap that a message takes once it is parsed, and the elements among that. */
+    record Cost(long bytes, long elements) {}
+
+    /** Measures {@code message} without allocating its parsed form. */
+    Cost measure(MessageDeframer.Message message) {
         if (!message.compressed()) {
             return measure(message.bytes().size(), message.bytes().newCodedInput());
         }
@@ -57,13 +60,13 @@ record RequestParser(
         }
     }
 
-    private long measure(long length, CodedInputStream in) {
+    private Cost measure(long length, CodedInputStream in) {
         Descriptor type = prototype.getDescriptorForType();
         long elements = RequestCost.countElements(in, type, elementsMax);
         if (elements > elementsMax) {
             throw RequestCost.tooManyElements(type, elementsMax);
         }
-        return RequestCost.of(length, elements);
+        return new Cost(RequestCost.of(length, elements), elements);
     }
 
     /** Parses a message that {@link #measure} has accepted. */

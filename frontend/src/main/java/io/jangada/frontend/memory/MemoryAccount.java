@@ -175,6 +175,11 @@ public final class MemoryAccount {
                 own.floorBytes + Math.max(0, roomBytesMax - lasting));
     }
 
+    /** Returns by how much all kinds together exceed the account and its loan. */
+    public synchronized long overdraftBytes() {
+        return Math.max(0, -roomBytes());
+    }
+
     /** Returns the number of reservations that wait for {@code kind}. */
     public synchronized int waiterCount(MemoryKind kind) {
         return lane(kind, true).waiterCount() + lane(kind, false).waiterCount();

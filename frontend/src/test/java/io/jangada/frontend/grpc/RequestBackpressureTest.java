@@ -14,7 +14,9 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.frontend.admission.AdmissionController;
+import io.jangada.frontend.admission.RequestCost;
 import io.jangada.frontend.http.HttpServer;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
@@ -56,6 +58,12 @@ final class RequestBackpressureTest {
                                     ResponseHeader.newBuilder()
                                             .setRevision(request.getValue().size()))
                             .build());
+            out.onCompleted();
+        }
+
+        @Override
+        public void txn(TxnRequest request, StreamObserver<TxnResponse> out) {
+            out.onNext(TxnResponse.newBuilder().setSucceeded(true).build());
             out.onCompleted();
         }
     }
@@ -130,6 +138,24 @@ final class RequestBackpressureTest {
                     .hasMessageEndingWith("RESOURCE_EXHAUSTED: etcdserver: too many requests");
         }
         assertThat(sizeOf(put(LARGE))).isEqualTo(LARGE);
+    }
+
+    @Test
+    void servesVeryManyElementsWhileTheAccountHasRoom() {
+        int guaranteed = Math.toIntExact(RequestCost.elementsGuaranteed(account.totalBytes()));
+        assertThat(txnOfCompares(2 * guaranteed)).isTrue();
+        try (var _ = holdAll(MemoryKind.STATE)) {
+            assertThatThrownBy(() -> txnOfCompares(2 * guaranteed))
+                    .hasMessage("RESOURCE_EXHAUSTED: etcdserver: too many requests");
+            assertThat(txnOfCompares(guaranteed)).isTrue();
+        }
+    }
+
+    private boolean txnOfCompares(int count) {
+        List<Compare> compares = Collections.nCopies(count, Compare.getDefaultInstance());
+        return KVGrpc.newBlockingStub(channel)
+                .txn(TxnRequest.newBuilder().addAllCompare(compares).build())
+                .getSucceeded();
     }
 
     @ParameterizedTest
