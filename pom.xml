@@ -83,6 +83,8 @@
     <!-- The number of JVMs that share the unit tests of a module, and its end-to-end tests. -->
     <test.forks>1</test.forks>
     <it.forks>1</it.forks>
+    <!-- The JVMs of a module with many tests that mostly wait. A JVM takes seconds to warm up, so the other modules keep one. -->
+    <waiting.forks>1</waiting.forks>
     <test.heap>1g</test.heap>
     <!-- Where the reports of unit tests go, below each module's target. -->
     <test.reports>surefire-reports</test.reports>

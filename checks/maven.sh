@@ -84,7 +84,7 @@ test_cores() {
 }
 
 test_adapters() {
-  maven_tests "${adapter_tests[@]}" "-Dtest.forks=$adapter_forks" surefire:test "${end_to_end[@]}" "$@"
+  maven_tests "${adapter_tests[@]}" "-Dwaiting.forks=$adapter_forks" surefire:test "${end_to_end[@]}" "$@"
 }
 
 # with_tmpfs COMMAND...: keeps the files of the adapter modules' tests in memory, if there is room. They start about a thousand

@@ -13,6 +13,7 @@
   <description>The server process: etcd services, configuration, metrics, health.</description>
   <properties>
     <skipTests>${skip.adapters}</skipTests>
+    <test.forks>${waiting.forks}</test.forks>
     <test.tier>1</test.tier>
   </properties>
   <dependencies>
