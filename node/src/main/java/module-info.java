@@ -12,7 +12,8 @@ module io.jangada.node {
             io.jangada.embedded,
             io.jangada.transport;
     exports io.jangada.node.internal.budget to
-            io.jangada.embedded;
+            io.jangada.embedded,
+            io.jangada.transport;
     exports io.jangada.node.internal.protocol.placement to
             io.jangada.embedded;
     exports io.jangada.node.internal.thread to

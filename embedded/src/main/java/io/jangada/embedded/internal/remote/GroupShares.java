@@ -1,33 +1,44 @@
 package io.jangada.embedded.internal.remote;
 
+import io.jangada.node.internal.budget.DynamicThreshold;
+
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Divides the memory for pending requests between groups. A group takes more only while it holds
- * less than is free, so one that is stuck leaves room for the others. Thread-safe.
+ * Divides the memory for pending requests between groups. Each has a {@link DynamicThreshold}, so
+ * one that is stuck leaves room for the others. Requests without a group may take all. Thread-safe.
  */
 public final class GroupShares {
-    private final Map<Long, Long> heldBytes = new HashMap<>();
-    private long freeBytes;
+    private final Map<Long, DynamicThreshold> groups = new HashMap<>();
+    private final AtomicLong freeBytes;
 
     public GroupShares(long bytes) {
-        this.freeBytes = bytes;
+        this.freeBytes = new AtomicLong(bytes);
     }
 
     public synchronized boolean tryAcquire(long group, long bytes) {
-        long held = heldBytes.getOrDefault(group, 0L);
-        if (bytes > freeBytes || (group != ClientRequest.NO_GROUP && held + bytes > freeBytes)) {
-            return false;
-        }
-        heldBytes.put(group, held + bytes);
-        freeBytes -= bytes;
-        return true;
+        DynamicThreshold holder = holderOf(group);
+        long exemptBytes = group == ClientRequest.NO_GROUP ? holder.heldBytes() : 0;
+        boolean acquired = holder.tryTake(bytes, bytes - exemptBytes);
+        forgetIfEmpty(group, holder);
+        return acquired;
     }
 
     public synchronized void release(long group, long bytes) {
-        heldBytes.merge(group, -bytes, Long::sum);
-        heldBytes.remove(group, 0L);
-        freeBytes += bytes;
+        DynamicThreshold holder = holderOf(group);
+        holder.release(bytes);
+        forgetIfEmpty(group, holder);
+    }
+
+    private DynamicThreshold holderOf(long group) {
+        return groups.computeIfAbsent(group, unused -> new DynamicThreshold(freeBytes));
+    }
+
+    private void forgetIfEmpty(long group, DynamicThreshold holder) {
+        if (holder.heldBytes() == 0) {
+            groups.remove(group);
+        }
     }
 }

@@ -12,8 +12,8 @@ final class MemoryPool {
         freeBytes.addAndGet(byBytes);
     }
 
-    void take(long bytes) {
-        freeBytes.addAndGet(-bytes);
+    DynamicThreshold newHolder() {
+        return new DynamicThreshold(freeBytes);
     }
 
     /** Negative if the pool is overdrawn. */

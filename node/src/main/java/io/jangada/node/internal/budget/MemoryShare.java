@@ -3,9 +3,9 @@ package io.jangada.node.internal.budget;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one member has taken from a pool of bytes that it shares with others. It may hold as much as
- * the pool still has free, so one member gets half of the pool, and n greedy ones leave a part in n
- * + 1 for the next. A stalled member would not return what it takes, so it must leave the pool's
+ * What one member has taken from a pool of bytes that it shares with others. It has a {@link
+ * DynamicThreshold}, so one member gets half of the pool, and n greedy ones leave a part in n + 1
+ * for the next. A stalled member would not return what it takes, so it must leave the pool's
  * reserve free. Thread-safe; concurrent callers may each overdraw the pool by one item.
  */
 public final class MemoryShare {
@@ -18,13 +18,14 @@ public final class MemoryShare {
     private final @Nullable MemoryPool pool;
 
     // Written under this object's lock.
-    private volatile long usedBytes;
+    private final DynamicThreshold held;
     private volatile boolean closed;
 
     private volatile boolean stalled;
 
     MemoryShare(@Nullable MemoryPool pool) {
         this.pool = pool;
+        this.held = (pool == null ? new MemoryPool() : pool).newHolder();
     }
 
     public boolean isShared() {
@@ -36,10 +37,10 @@ public final class MemoryShare {
         if (pool == null) {
             return Long.MAX_VALUE;
         }
-        long used = usedBytes;
-        long room = (pool.freeBytes() - used) / 2;
+        long room = held.slackBytes() / 2;
         return Math.max(
-                MINIMUM_BYTES - used, stalled ? Math.min(room, pool.unreservedBytes()) : room);
+                MINIMUM_BYTES - held.heldBytes(),
+                stalled ? Math.min(room, pool.unreservedBytes()) : room);
     }
 
     void setStalled(boolean stalled) {
@@ -48,7 +49,10 @@ public final class MemoryShare {
 
     /** Whether the member is stalled, and holds memory that the pool's reserve lacks. */
     public boolean mustRelease() {
-        return stalled && pool != null && usedBytes > MINIMUM_BYTES && pool.unreservedBytes() < 0;
+        return stalled
+                && pool != null
+                && held.heldBytes() > MINIMUM_BYTES
+                && pool.unreservedBytes() < 0;
     }
 
     /**
@@ -59,7 +63,7 @@ public final class MemoryShare {
         return pool == null
                 || (!closed
                         && (bytes <= roomBytes()
-                                || (usedBytes == 0 && !stalled && pool.freeBytes() > 0)));
+                                || (held.heldBytes() == 0 && !stalled && pool.freeBytes() > 0)));
     }
 
     /** Counts bytes that the member holds, whether or not they fit. */
@@ -67,8 +71,7 @@ public final class MemoryShare {
         if (pool != null && bytes != 0) {
             synchronized (this) {
                 if (!closed) {
-                    usedBytes += bytes;
-                    pool.take(bytes);
+                    held.take(bytes);
                 }
             }
         }
@@ -80,7 +83,7 @@ public final class MemoryShare {
 
     /** Returns everything to the pool. Later charges and releases have no effect. */
     synchronized void close() {
-        release(usedBytes);
+        release(held.heldBytes());
         closed = true;
     }
 }
