@@ -87,7 +87,12 @@ final class ArchitectureTest {
                                 JavaClass.Predicates.resideInAPackage(
                                         "io.jangada.node.internal.protocol.."));
         ArchitectureRules.pure().check(protocol);
-        // Of its module it uses only values and the observer, so no port can bring effects in.
+        ArchitectureRules.pure()
+                .check(
+                        ProjectModule.NODE
+                                .classes()
+                                .that(JavaClass.Predicates.assignableTo("io.jangada.node.internal.advice.Wording")));
+        // Of its module it uses only values, texts and the observer, so no port can bring effects in.
         assertThat(
                         protocol.stream()
                                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
@@ -99,7 +104,7 @@ final class ArchitectureTest {
                                                 .matches(
                                                         "io.jangada.node(?!.internal.(protocol|wire)).*"))
                                 .map(JavaClass::getSimpleName))
-                .containsOnly("Observer", "ReadmissionPlan", "Ruling", "TransferOutcome");
+                .containsOnly("Observer", "ReadmissionPlan", "Ruling", "ServerWording", "TransferOutcome", "Wording");
     }
 
     @Test
