@@ -91,8 +91,11 @@ final class ArchitectureTest {
                 .check(
                         ProjectModule.NODE
                                 .classes()
-                                .that(JavaClass.Predicates.assignableTo("io.jangada.node.internal.advice.Wording")));
-        // Of its module it uses only values, texts and the observer, so no port can bring effects in.
+                                .that(
+                                        JavaClass.Predicates.assignableTo(
+                                                "io.jangada.node.internal.advice.Wording")));
+        // Of its module it uses only values, texts and the observer, so no port can bring effects
+        // in.
         assertThat(
                         protocol.stream()
                                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
@@ -104,7 +107,13 @@ final class ArchitectureTest {
                                                 .matches(
                                                         "io.jangada.node(?!.internal.(protocol|wire)).*"))
                                 .map(JavaClass::getSimpleName))
-                .containsOnly("Observer", "ReadmissionPlan", "Ruling", "ServerWording", "TransferOutcome", "Wording");
+                .containsOnly(
+                        "Observer",
+                        "ReadmissionPlan",
+                        "Ruling",
+                        "ServerWording",
+                        "TransferOutcome",
+                        "Wording");
     }
 
     @Test
