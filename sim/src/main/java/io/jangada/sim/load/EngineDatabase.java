@@ -19,8 +19,11 @@ import java.util.function.Predicate;
 /**
  * The product's {@link DurableDatabase} in one process. Commands pass through a workload's {@link
  * Checker}, and everything that concerns the disk goes straight to the database.
+ *
+ * @param startsOnDisk false for the legacy profile, whose saved seeds convert every store
  */
-public record EngineDatabase(DurableDatabase database, Checker checker, Choice choice)
+public record EngineDatabase(
+        DurableDatabase database, Checker checker, Choice choice, boolean startsOnDisk)
         implements DurableStateMachine<Result> {
     /** The share of snapshots in the logical format, which a member on the heap would send. */
     private static final double LOGICAL_SNAPSHOTS = 0.3;
@@ -57,7 +60,7 @@ public record EngineDatabase(DurableDatabase database, Checker checker, Choice c
     @Override
     public Position open() {
         Position position = database.open();
-        if (!database.isDurable()) {
+        if (startsOnDisk && !database.isDurable()) {
             database.startOnDisk();
         }
         checker.onOpened(position.index());

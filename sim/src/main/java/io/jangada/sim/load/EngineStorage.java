@@ -58,7 +58,7 @@ public final class EngineStorage implements MachineStorage<Result> {
                         (int) choice.spread(64, 16 << 10));
         running = checkers.apply(database);
         running.useDamage(this::tryWithUnreadableValues);
-        return new EngineDatabase(database, running, choice);
+        return new EngineDatabase(database, running, choice, host.isShipped());
     }
 
     /** The checks read every value, so the damage shows only during the command. */

@@ -64,6 +64,11 @@ public final class DurableHost<R> implements MachineStorage.Host {
     }
 
     @Override
+    public boolean isShipped() {
+        return world.shipped;
+    }
+
+    @Override
     public Choice choice() {
         return choice;
     }
