@@ -75,7 +75,7 @@ final class ConfigurationPageTest {
     @Test
     void everySupportedFlagOccursInATest() throws IOException {
         StringBuilder sources = new StringBuilder();
-        for (String root : List.of("src/test/java", "src/it/java")) {
+        for (String root : List.of("src/test/java", "../e2e/src/it/java", "../testing/src/test")) {
             try (Stream<Path> files = Files.walk(Path.of(root))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     if (!file.endsWith("ConfigurationPageTest.java")) {
