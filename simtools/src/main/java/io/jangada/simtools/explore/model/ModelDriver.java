@@ -501,6 +501,11 @@ public final class ModelDriver {
 
     /** Steps whatever takes no time in this model, and returns the resulting state. */
     private ServerState finish() {
+        // The snapshot is available at once, so that the rules keep no ids that symmetry would
+        // miss.
+        if (protocol.hasLostFollowers()) {
+            step(new ProtocolInput.SnapshotAvailable());
+        }
         if (protocol.awaitsApplier()) {
             step(new ProtocolInput.ApplierPolled());
         }
