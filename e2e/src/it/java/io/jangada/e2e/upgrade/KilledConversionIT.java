@@ -13,7 +13,7 @@ import io.jangada.testing.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import java.nio.file.Files;
+import java.io.File;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +43,8 @@ final class KilledConversionIT {
                     restart(member);
                     cluster.awaitServing(member);
                 }
+                // The victim has deleted the engine that it created in case its log was empty.
+                assertThat(engines()).isEmpty();
                 restart(HOLDER);
 
                 killOnceItCopies();
@@ -59,9 +61,7 @@ final class KilledConversionIT {
                 cluster.awaitServing(VICTIM);
                 WriteAudit.check(cluster, load, 0, 1, 2);
                 RandomValues.check(cluster.client(VICTIM).withTimeout(Await.TIMEOUT), VALUES);
-                assertThat(cluster.data(VICTIM).resolve("store").toFile().list())
-                        .filteredOn(name -> name.startsWith("engine-"))
-                        .hasSize(1);
+                assertThat(engines()).hasSize(1);
             }
         } catch (AssertionError | RuntimeException failed) {
             cluster.showLogs();
@@ -69,6 +69,12 @@ final class KilledConversionIT {
         } finally {
             cluster.shutDown();
         }
+    }
+
+    private List<File> engines() {
+        File store = cluster.data(VICTIM).resolve("store").toFile();
+        File[] engines = store.listFiles((_, name) -> name.startsWith("engine-"));
+        return engines == null ? List.of() : List.of(engines);
     }
 
     private void restart(int member) {
@@ -79,7 +85,7 @@ final class KilledConversionIT {
     /** Polls faster than {@link Await}, which could miss the conversion. */
     private void killOnceItCopies() {
         long deadline = System.nanoTime() + Await.TIMEOUT.toNanos();
-        while (!Files.exists(cluster.data(VICTIM).resolve("store/engine-1/CURRENT"))) {
+        while (engines().stream().noneMatch(engine -> new File(engine, "CURRENT").exists())) {
             assertThat(System.nanoTime()).as("the time until the conversion").isLessThan(deadline);
             LockSupport.parkNanos(1_000_000);
         }

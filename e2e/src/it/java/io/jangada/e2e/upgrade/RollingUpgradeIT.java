@@ -232,7 +232,12 @@ final class RollingUpgradeIT {
         workload.sendOtherCommands(1);
         assertClusterVersion(ClusterVersion.INITIAL);
         for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
-            assertThat(cluster.data(member).resolve("store/engine-1")).doesNotExist();
+            assertThat(
+                            cluster.data(member)
+                                    .resolve("store")
+                                    .toFile()
+                                    .list((_, name) -> name.startsWith("engine-")))
+                    .isNullOrEmpty();
         }
 
         stop(2);
