@@ -329,7 +329,9 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
                 !stored.isEmpty()
                         && stored.getLast().voters().stream().allMatch(record.memberId()::equals);
         store.completeOpen(storage.identity(), !isOnlyVoter || !storage.isLost());
-        store.startOnDiskIfNew(storage);
+        if (!record.isJoined()) { // A joining member usually gets its engine from a snapshot.
+            store.startOnDiskIfNew(storage);
+        }
         storage.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
     }
 
