@@ -1,7 +1,11 @@
 package io.jangada.frontend.memory;
 
+import io.jangada.node.internal.log.LogLimiter;
+
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -15,32 +19,21 @@ final class ShortageLog {
 
     private final Consumer<String> warnings;
     private final String advice;
-    private final LongSupplier nanoClock;
-
-    // Guarded by this.
-    private final Map<MemoryKind, Long> loggedNanos = new EnumMap<>(MemoryKind.class);
+    private final Map<MemoryKind, LogLimiter> limiters = new EnumMap<>(MemoryKind.class);
 
     ShortageLog(Consumer<String> warnings, String advice, LongSupplier nanoClock) {
         this.warnings = warnings;
         this.advice = advice;
-        this.nanoClock = nanoClock;
+        for (MemoryKind kind : MemoryKind.values()) {
+            limiters.put(kind, new LogLimiter(1, Duration.ofNanos(INTERVAL_NANOS), nanoClock));
+        }
     }
 
     void report(MemoryKind kind, LongSupplier usedBytes) {
-        if (tryBeginInterval(kind)) {
+        if (Objects.requireNonNull(limiters.get(kind)).tryAcquire()) {
             warnings.accept(
                     "a client was refused or dropped for lack of memory of the kind \"%s\", which holds %d bytes; %s"
                             .formatted(kind.label(), usedBytes.getAsLong(), advice));
         }
-    }
-
-    private synchronized boolean tryBeginInterval(MemoryKind kind) {
-        long nowNanos = nanoClock.getAsLong();
-        Long lastNanos = loggedNanos.get(kind);
-        if (lastNanos != null && nowNanos - lastNanos < INTERVAL_NANOS) {
-            return false;
-        }
-        loggedNanos.put(kind, nowNanos);
-        return true;
     }
 }
