@@ -86,13 +86,13 @@
     <!-- The JVMs of a module with many tests that mostly wait. A JVM takes seconds to warm up, so the other modules keep one. -->
     <waiting.forks>1</waiting.forks>
     <test.heap>1g</test.heap>
-    <!-- Where the reports of unit tests go, below each module's target. -->
+    <!-- Where the reports of tests go, below each module's target. Each part of ./check has its own folder. -->
     <test.reports>surefire-reports</test.reports>
     <!-- The highest JIT tier of test JVMs: 4 for tests that run little code very often, 1 for those that run much code a few times. -->
     <test.tier>4</test.tier>
     <!-- With its default inlining, C2 takes as much CPU as the tests. -->
     <test.inlining>-XX:FreqInlineSize=100 -XX:InlineSmallCode=500</test.inlining>
-    <!-- ./check gives the core modules huge pages with this, where the system has them. -->
+    <!-- ./check gives the tests huge pages with this, where the system has them. -->
     <test.pages/>
     <!-- ./check moves the adapter modules' temporary files to a tmpfs with this. -->
     <test.files/>
@@ -277,6 +277,8 @@
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <reportsDirectory>${project.build.directory}/${test.reports}</reportsDirectory>
+          <summaryFile>${project.build.directory}/${test.reports}/failsafe-summary.xml</summaryFile>
           <forkCount>${it.forks}</forkCount>
           <environmentVariables>
             <JANGADA_NO_BUILD>1</JANGADA_NO_BUILD>

@@ -4,20 +4,14 @@
 
 huge_pages=''
 if grep -qs '\[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then huge_pages=-XX:+UseTransparentHugePages; fi
-end_to_end=(failsafe:integration-test failsafe:verify)
-core_tests=(-Dskip.adapters "-Dtest.pages=$huge_pages" surefire:test)
-adapter_tests=(-Dskip.cores)
-adapter_forks=1
 niceness=0
 maven_jvm=-XX:TieredStopAtLevel=1
-compiled=''
 
-# compile [linted]: builds the sources, tests and jars that have changed, with NullAway or with all of Error Prone.
+# Builds the sources, tests and jars that have changed, with NullAway or, for the part lint, with all of Error Prone.
 compile() {
-  local module stamp=${1-compiled} stale=()
+  local module stamp=linted stale=()
   local -a options=(package -DskipTests)
-  [[ $stamp == linted ]] || options+=(-Derrorprone.filter=-XepDisableAllChecks)
-  [[ $compiled != linted && $compiled != "$stamp" ]] || return 0
+  is_selected lint || stamp=compiled options+=(-Derrorprone.filter=-XepDisableAllChecks)
   for module in $(modules); do
     has_stamp "$module" "$stamp" "$(source_fingerprint "$module")" || stale+=("$module")
   done
@@ -30,7 +24,6 @@ compile() {
     [[ $stamp == compiled ]] || cp "$module/target/compiled.stamp" "$module/target/$stamp.stamp"
   done
   cp -p "$checksums" target/built
-  compiled=$stamp
 }
 
 # javac loads its plugins anew for each compilation, and the JIT starts over, unless they are on the JVM's own class path. Only
@@ -46,45 +39,41 @@ maven_with_linter() {
     maven_jvm="-XX:FreqInlineSize=100 -XX:InlineSmallCode=500 $huge_pages" maven "$@" 2>&1 | sed '/^Picked up _JAVA_OPTIONS/d'
 }
 
-# side_by_side NICENESS MODULES OPTION...: tests the modules in three parallel Maven processes. The adapter modules' tests depend on
-# real time and mostly wait. The core modules' tests use the remaining CPU, and half of them belong to node. In a single process each
-# module would wait for its dependencies' tests.
-side_by_side() {
-  local cores_niceness=$1 module node='' cores='' adapters=''
-  for module in $2; do
-    if grep -q 'skip\.adapters' "$module/pom.xml"; then
+# A module whose tests depend on real time declares itself an adapter.
+is_adapter() {
+  grep -q 'skip\.adapters' "$1/pom.xml"
+}
+
+adapter_modules() {
+  local module
+  for module in $(modules); do ! is_adapter "$module" || echo "$module"; done
+}
+
+core_modules() {
+  local module
+  for module in $(modules); do is_adapter "$module" || echo "$module"; done
+}
+
+# test_modules MODULES OPTION...: Maven tests one module after another, so the adapters, the simulator's modules and the other core
+# modules get a process each.
+test_modules() {
+  local module simulator='' cores='' adapters=''
+  for module in $1; do
+    if is_adapter "$module"; then
       adapters+=" $module"
-    elif [[ $module == node ]]; then
-      node=$module
+    elif [[ $module == sim* ]]; then
+      simulator+=" $module"
     else
       cores+=" $module"
     fi
   done
-  shift 2
+  shift
   # A pipeline, so that all processes receive Ctrl-C and a failure of any counts.
   {
-    niceness=$cores_niceness only_in "$node" test_cores "$@" >&3 \
-      | niceness=$cores_niceness only_in "$cores" test_cores "$@" >&3 \
-      | only_in "$adapters" test_adapters "$@"
+    maven_tests "$simulator" -Dskip.adapters surefire:test "$@" >&3 \
+      | maven_tests "$cores" -Dskip.adapters surefire:test "$@" >&3 \
+      | maven_tests "$adapters" -Dskip.cores surefire:test failsafe:integration-test failsafe:verify "$@"
   } 3>&1
-}
-
-# only_in MODULES COMMAND...: limits a command that runs tests to those of the modules, whose packages have their names.
-only_in() {
-  local module unit='' end_to_end_tests=''
-  for module in $1; do
-    unit+=",io/jangada/$module/**/*Test" end_to_end_tests+=",io/jangada/$module/**/*IT"
-  done
-  [[ ! $unit ]] || "${@:2}" "-Dtest=${unit#,}" "-Dit.test=${end_to_end_tests#,}" \
-    -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
-}
-
-test_cores() {
-  maven_tests "${core_tests[@]}" "$@"
-}
-
-test_adapters() {
-  maven_tests "${adapter_tests[@]}" "-Dwaiting.forks=$adapter_forks" surefire:test "${end_to_end[@]}" "$@"
 }
 
 # with_tmpfs COMMAND...: keeps the files of the adapter modules' tests in memory, if there is room. They start about a thousand
@@ -94,7 +83,7 @@ with_tmpfs() (
     trap 'rm -rf "$tmpfs"' EXIT
     # PostgreSQL runs as another user.
     chmod 755 "$tmpfs"
-    adapter_tests+=("-Dtest.files=-Djava.io.tmpdir=$tmpfs" "-Dit.clusters=$tmpfs")
+    set -- "$@" "-Dtest.files=-Djava.io.tmpdir=$tmpfs" "-Dit.clusters=$tmpfs"
   fi
   "$@"
 )
@@ -109,10 +98,17 @@ tmpfs_has_room() {
   ((limit_mib << 10 >= needed_kib))
 }
 
-# Runs Maven goals on the compiled tree. The jars already exist; jar:jar only attaches them for the dependent modules.
+# maven_tests MODULES ARGUMENT...: runs Maven goals on the compiled tree, for the tests of the modules, whose packages have their
+# names. The jars already exist; jar:jar only attaches them for the dependent modules.
 maven_tests() {
-  local logger=-Dorg.slf4j.simpleLogger.log.org.apache.maven.plugin
-  maven --projects '!.' "$logger.surefire=info" "$logger.failsafe=info" jar:jar "$@" | show_progress
+  local module unit='' end_to_end='' logger=-Dorg.slf4j.simpleLogger.log.org.apache.maven.plugin
+  for module in $1; do
+    unit+=",io/jangada/$module/**/*Test" end_to_end+=",io/jangada/$module/**/*IT"
+  done
+  [[ $unit ]] || return 0
+  maven --projects '!.' "$logger.surefire=info" "$logger.failsafe=info" jar:jar "${@:2}" "-Dtest=${unit#,}" "-Dit.test=${end_to_end#,}" \
+    -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
+    "-Dtest.pages=$huge_pages" "-Dtest.reports=$part-reports" "-DtempDir=surefire-$part" | show_progress
 }
 
 # Passes Maven's warnings and errors on, and reduces the rest to a line every 15 seconds.
@@ -124,14 +120,15 @@ show_progress() {
     classes=$((classes + 1))
     ((SECONDS - shown >= 15)) || continue
     shown=$SECONDS
-    printf '   %3d:%02d %4d test classes, up to %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$classes" "${line##* in io.jangada.}"
+    printf '%3d:%02d %4d test classes, up to %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$classes" "${line##* in io.jangada.}"
   done
 }
 
 # A failed test does not stop the build, so every module is tested. Failures are counted from the reports.
+# Several Maven processes may download one artifact, and would share its partial file if they could resume it.
 maven() {
   mkdir -p target
-  JAVA_HOME=$jdk MAVEN_OPTS="-XX:+UseParallelGC $maven_jvm -XX:ReservedCodeCacheSize=256m --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED" \
+  JAVA_HOME=$jdk MAVEN_OPTS="-Djansi.noreset=true -XX:+UseParallelGC $maven_jvm -XX:ReservedCodeCacheSize=256m --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED" \
     nice -n "$niceness" mvn --batch-mode --no-transfer-progress -Dstyle.color=never -Dorg.slf4j.simpleLogger.defaultLogLevel=warn \
-    --fail-at-end -Dmaven.test.failure.ignore=true "$@" </dev/null
+    -Daether.connector.resumeDownloads=false --fail-at-end -Dmaven.test.failure.ignore=true "$@" </dev/null
 }

@@ -1,4 +1,4 @@
-// Starts real members through ./jangada, on free loopback ports.
+// Starts real members on free loopback ports, from the archive that ./check provides or else through ./jangada.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -9,7 +9,8 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect } from '@playwright/test';
 
-const LAUNCHER = fileURLToPath(new URL('../../../jangada', import.meta.url));
+const INSTALLATION = process.env.JANGADA_TEST_INSTALLATION;
+const LAUNCHER = INSTALLATION ? join(INSTALLATION, 'bin/jangada') : fileURLToPath(new URL('../../../jangada', import.meta.url));
 // These JVMs end before C2 would pay off.
 const ENVIRONMENT = { JANGADA_JAVA_OPTS: '-XX:TieredStopAtLevel=1', ...process.env, JANGADA_NO_BUILD: '1' };
 

@@ -20,7 +20,7 @@ final class CheckScriptTest extends CheckScriptTestBase {
         assertThat(run.exit()).as(run.toString()).isZero();
         assertThat(run.out())
                 .endsWith("\n5 passed, 0 failed, 2 skipped\n")
-                .contains("== format: ok", "== build: 5 passed, 2 skipped");
+                .contains("== format: ok", "== cores: 5 passed, 2 skipped");
         assertThat(run.out())
                 .contains("raft         1 test classes")
                 .doesNotContain("FAILED", "SKIP");
@@ -45,8 +45,8 @@ final class CheckScriptTest extends CheckScriptTestBase {
         assertFails(
                 sandbox.run("check", "--only", "format", "--only", "scripts"),
                 "raft/src/test/java/RaftLogTest.java",
-                "7 scripts",
-                "FAILED: format scripts");
+                "8 scripts",
+                "FAILED: scripts format");
     }
 
     @Test
@@ -89,21 +89,22 @@ final class CheckScriptTest extends CheckScriptTestBase {
         Path mounts = Path.of("/proc/mounts");
         assumeTrue(Files.exists(mounts) && Files.isWritable(Path.of("/dev/shm")));
         assumeFalse(Files.readString(mounts).matches("(?s).* /dev/shm [^\n]*noexec.*"));
+        addModule("server", "${skip.adapters}");
         sandbox.maven("for word; do [[ $word != -Dit.clusters=* ]] || echo $word; done");
         sandbox.environment().put("JANGADA_SYSTEM_ROOT", sandbox.tree() + "/target");
         setMemory(8 << 20, "max");
         sandbox.command("df", "echo; echo tmpfs 0 0 8388607");
-        assertThat(sandbox.run("check", "--only", "long").out()).doesNotContain("/dev/shm");
+        assertThat(sandbox.run("check", "--only", "adapters").out()).doesNotContain("/dev/shm");
 
         sandbox.command("df", "echo; echo tmpfs 0 0 8388608");
         setMemory((8 << 20) - 1, "max");
-        assertThat(sandbox.run("check", "--only", "long").out()).doesNotContain("/dev/shm");
+        assertThat(sandbox.run("check", "--only", "adapters").out()).doesNotContain("/dev/shm");
 
         setMemory(8 << 20, Long.toString((8L << 30) - 1));
-        assertThat(sandbox.run("check", "--only", "long").out()).doesNotContain("/dev/shm");
+        assertThat(sandbox.run("check", "--only", "adapters").out()).doesNotContain("/dev/shm");
 
         setMemory(8 << 20, "max");
-        String out = sandbox.run("check", "--only", "long").out();
+        String out = sandbox.run("check", "--only", "adapters").out();
         assertThat(out).containsOnlyOnce("/dev/shm");
         assertThat(Path.of(out.replaceFirst("(?s).*(/dev/shm\\S+).*", "$1"))).doesNotExist();
     }
@@ -125,7 +126,7 @@ final class CheckScriptTest extends CheckScriptTestBase {
 
     @Test
     void ignoresReportsOfEarlierRun() throws Exception {
-        Run first = sandbox.run("check");
+        Run first = sandbox.run("check", "--only", "slow");
         sandbox.maven("exit 0");
         assertThat(first.out()).endsWith("\n5 passed, 0 failed, 2 skipped\n");
         assertThat(sandbox.run("check", "--only", "slow").out())
@@ -134,12 +135,12 @@ final class CheckScriptTest extends CheckScriptTestBase {
 
     @Test
     void failsIfModuleTestsDidNotRun() throws Exception {
-        sandbox.write("raft/target/surefire-reports/TEST-io.jangada.RaftLogTest.xml", "");
+        sandbox.write("raft/target/cores-reports/TEST-io.jangada.RaftLogTest.xml", "");
         sandbox.maven("exit 0");
         assertFails(
                 sandbox.run("check"),
                 "did not run: raft/src/test/java/RaftLogTest.java",
-                "FAILED: build");
+                "FAILED: cores");
     }
 
     @Test
@@ -147,7 +148,7 @@ final class CheckScriptTest extends CheckScriptTestBase {
         sandbox.write(
                 "raft/src/it/java/KillIT.java", "class KillIT {\n    @Test\n    void a() {}\n}\n");
         assertFails(
-                sandbox.run("check"), "did not run: raft/src/it/java/KillIT.java", "FAILED: build");
+                sandbox.run("check"), "did not run: raft/src/it/java/KillIT.java", "FAILED: cores");
     }
 
     @Test
@@ -165,27 +166,75 @@ final class CheckScriptTest extends CheckScriptTestBase {
         sandbox.write(test, "@Tag(\"long\")\nclass KillIT {\n    @Test\n}\n");
         assertThat(sandbox.run("check").exit()).isZero();
         Run run = sandbox.run("check", "--long");
-        assertFails(run, "== build: 5 passed", "did not run: " + test, "== long: FAILED");
+        assertFails(run, "did not run: " + test, "== cores: FAILED");
         assertThat(run.out()).doesNotContain("== slow");
     }
 
     @Test
-    void longCoreTestsRunBesideEarlierPartsAndCountInTheirOwn() throws Exception {
-        sandbox.command("uname", "echo Darwin");
-        sandbox.maven(
+    void longRunTakesQuickAndLongTestsInOnePass() throws Exception {
+        fakeMavenTests("echo \"$*\"");
+
+        assertThat(sandbox.run("check", "--only", "long").out())
+                .containsOnlyOnce("surefire:test")
+                .contains("-Dexcluded.tests=slow,fuzz,exclusive")
+                .doesNotContain("-Dgroups");
+    }
+
+    @Test
+    void partsOfDifferentLanesRunSideBySideAndCountTheirOwnReports() throws Exception {
+        fakeMavenTests(
                 """
-                [[ $* == *reports=pending* ]] || exit 0
-                mkdir -p raft/target/pending
-                echo '<testsuite tests="3" failures="1">' >raft/target/pending/TEST-a.xml
+                echo '<testsuite tests="3" failures="1">' >raft/$reports/TEST-a.xml
                 """);
         ScriptSandbox.script(
                 sandbox.write("dist/test/run", ""),
-                "until [[ -s raft/target/pending/TEST-a.xml ]]; do sleep 0.05; done");
+                """
+                for _ in {1..600}; do [[ -s raft/target/cores-reports/TEST-a.xml ]] && exit; sleep 0.1; done
+                exit 1
+                """);
+
         assertFails(
-                sandbox.run("check", "--long"),
+                sandbox.run("check", "--only", "libraries", "--only", "cores"),
                 "== libraries: ok",
-                "== long: FAILED",
+                "== cores: FAILED",
                 "\n2 passed, 1 failed");
+    }
+
+    @Test
+    void allLanesShareOneBuildAndOneArchive() throws Exception {
+        addModule("e2e", "${skip.adapters}");
+        sandbox.command("uname", "echo Linux x86_64");
+        sandbox.command("tar", "[[ -e target/packed ]] && echo unpacked");
+        ScriptSandbox.script(sandbox.write("dist/build", ""), "echo packing; touch target/packed");
+        ScriptSandbox.script(sandbox.write("dist/test/run", ""), "");
+        sandbox.maven(
+                """
+                case $* in
+                  *' package '*) echo compiling ;;
+                  *io/jangada/e2e/*) echo "members from $JANGADA_TEST_INSTALLATION" ;;
+                esac
+                """);
+
+        assertThat(sandbox.run("check", "--long").out())
+                .containsOnlyOnce("compiling")
+                .containsOnlyOnce("packing")
+                .containsOnlyOnce("unpacked")
+                .containsPattern("members from /.*/target/installation\n");
+    }
+
+    @Test
+    void exclusiveTestsWaitForTheToolsAndMustRun() throws Exception {
+        String test = "raft/src/it/java/KillIT.java";
+        sandbox.write(test, "@Tag(\"long\")\n@Tag(\"exclusive\")\nclass KillIT {}\n");
+        ScriptSandbox.script(
+                sandbox.write("dist/test/run", ""),
+                "until [[ -e target/built ]]; do sleep 0.1; done; sleep 1");
+        fakeMavenTests("echo testing");
+
+        Run run = sandbox.run("check", "--only", "libraries", "--only", "exclusive");
+
+        assertFails(run, "did not run: " + test, "FAILED: exclusive");
+        assertThat(run.out()).containsSubsequence("== libraries: ok", "testing");
     }
 
     @Test
@@ -213,15 +262,11 @@ final class CheckScriptTest extends CheckScriptTestBase {
 
     @Test
     void reportsFailureOfAnyParallelMavenRun() throws Exception {
-        addModule("node", "");
+        addModule("sim", "");
         addModule("server", "${skip.adapters}");
-        for (String module : List.of("raft", "node", "server")) {
+        for (String module : List.of("raft", "sim", "server")) {
             sandbox.maven("[[ $* != *io/jangada/" + module + "/* ]] || { echo crashed; exit 1; }");
             assertFails(sandbox.run("check", "--only", "slow"), "crashed", "FAILED: slow");
-        }
-        for (String side : List.of("skip.cores", "skip.adapters")) {
-            sandbox.maven("[[ $* != *" + side + "* ]] || { echo crashed; exit 1; }");
-            assertFails(sandbox.run("check", "--only", "long"), "crashed", "FAILED: long");
         }
     }
 
@@ -252,8 +297,8 @@ final class CheckScriptTest extends CheckScriptTestBase {
 
     @Test
     void failsOnFailedTestEvenIfMavenSucceeds() throws Exception {
-        fakeMavenReports("surefire", "tests=\"9\" errors=\"1\" skipped=\"0\" failures=\"2\"");
-        assertFails(sandbox.run("check"), "== build: FAILED", "6 passed, 3 failed, 0 skipped");
+        fakeMavenReports("tests=\"9\" errors=\"1\" skipped=\"0\" failures=\"2\"");
+        assertFails(sandbox.run("check"), "== cores: FAILED", "6 passed, 3 failed, 0 skipped");
     }
 
     @Test
@@ -269,9 +314,7 @@ final class CheckScriptTest extends CheckScriptTestBase {
                             at org.Assert.fail(Assert.java:1)
                             at a.LogTest.truncates(LogTest.java:42)
                         """);
-        sandbox.maven(
-                "sleep 0.05; d=raft/target/surefire-reports; mkdir -p $d; cp '%s' $d/TEST-a.xml"
-                        .formatted(report));
+        fakeMavenTests("cp '%s' raft/$reports/TEST-a.xml".formatted(report));
         assertThat(
                         sandbox.run("check", "--only", "slow")
                                 .out()
@@ -289,11 +332,10 @@ final class CheckScriptTest extends CheckScriptTestBase {
 
     @Test
     void listsTheThirtySlowestClasses() throws Exception {
-        sandbox.maven(
+        fakeMavenTests(
                 """
-                sleep 0.05; d=raft/target/surefire-reports; mkdir -p $d
                 for i in {1..31}; do
-                  echo "<testsuite time=\\"$i.5\\" tests=\\"1\\">" >$d/TEST-io.jangada.raft.T$i.xml
+                  echo "<testsuite time=\\"$i.5\\" tests=\\"1\\">" >raft/$reports/TEST-io.jangada.raft.T$i.xml
                 done
                 """);
         assertThat(sandbox.run("check", "--only", "slow").out())
@@ -306,8 +348,8 @@ final class CheckScriptTest extends CheckScriptTestBase {
         sandbox.maven("exit 1");
         assertFails(
                 sandbox.run("check"),
-                "== build: FAILED",
-                "FAILED: build",
+                "== cores: FAILED",
+                "FAILED: adapters e2e cores",
                 "0 passed, 0 failed, 0 skipped");
     }
 
@@ -324,7 +366,7 @@ final class CheckScriptTest extends CheckScriptTestBase {
 
     @Test
     void failsIfWorkingTreeChanges() throws Exception {
-        sandbox.maven("mkdir -p raft/target/surefire-reports; echo x > left-behind");
+        sandbox.maven("echo x > left-behind");
         assertFails(
                 sandbox.run("check", "--only", "slow"),
                 "the tracked tree changed",
@@ -337,7 +379,7 @@ final class CheckScriptTest extends CheckScriptTestBase {
         ScriptSandbox.script(sandbox.tree().resolve(".ci/run"), "if true; then");
         Run run = sandbox.run("check", "--only", "scripts");
         assertFails(run, "FAILED: scripts");
-        assertThat(run.err()).contains(".ci/run: line");
+        assertThat(run.out()).contains(".ci/run: line");
     }
 
     @Test
@@ -390,11 +432,11 @@ final class CheckScriptTest extends CheckScriptTestBase {
 
     @Test
     void rowOptionRunsTestOfScoreboardRow() throws Exception {
-        fakeMavenReports("failsafe", "tests=\"1\" errors=\"0\" skipped=\"0\" failures=\"0\"");
+        fakeMavenReports("tests=\"1\" errors=\"0\" skipped=\"0\" failures=\"0\"");
         Run good = sandbox.run("check", "--row", "27");
         assertThat(good.out()).isEqualTo("1 passed, 0 failed, 0 skipped\n");
         assertThat(good.exit()).isZero();
-        fakeMavenReports("failsafe", "tests=\"2\" errors=\"0\" skipped=\"0\" failures=\"1\"");
+        fakeMavenReports("tests=\"2\" errors=\"0\" skipped=\"0\" failures=\"1\"");
         assertThat(sandbox.run("check", "--row", "27").exit()).isEqualTo(1);
         sandbox.maven("echo \"$@\"");
         Run none = sandbox.run("check", "--row", "27");

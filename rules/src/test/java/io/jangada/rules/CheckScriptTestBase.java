@@ -53,6 +53,7 @@ abstract class CheckScriptTestBase {
                         "check",
                         "checks/changes.sh",
                         "checks/maven.sh",
+                        "checks/parts.sh",
                         "checks/reports.sh",
                         "build-clone.sh",
                         "jangada",
@@ -86,7 +87,8 @@ abstract class CheckScriptTestBase {
                         "weed")) {
             sandbox.command(tool, "");
         }
-        fakeMavenReports("surefire", "tests=\"7\" errors=\"0\" skipped=\"2\" failures=\"0\"");
+        sandbox.command("uname", "echo Darwin arm64");
+        fakeMavenReports("tests=\"7\" errors=\"0\" skipped=\"2\" failures=\"0\"");
     }
 
     static void assertFails(Run run, String... expected) {
@@ -94,18 +96,21 @@ abstract class CheckScriptTestBase {
         assertThat(run.out()).contains(expected);
     }
 
-    void fakeMavenReports(String plugin, String counts) throws IOException {
-        String reports = "raft/target/" + plugin + "-reports";
-        String suite = "<testsuite name=\"RaftLogTest\" time=\"0.1\" " + counts + ">";
-        // The pause makes the report newer than the start of the part, even with coarse file times.
+    void fakeMavenReports(String counts) throws IOException {
+        fakeMavenTests(
+                "echo '<testsuite time=\"0.1\" %s>' >raft/$reports/TEST-io.jangada.RaftLogTest.xml"
+                        .formatted(counts));
+    }
+
+    /** Runs {@code body} for tests only. Its variable {@code reports} names a module's reports. */
+    void fakeMavenTests(String body) throws IOException {
         sandbox.maven(
-                "[[ $* != *=fuzz* ]] || exit 0; sleep 0.05; mkdir -p "
-                        + reports
-                        + "; echo '"
-                        + suite
-                        + "' > "
-                        + reports
-                        + "/TEST-io.jangada.RaftLogTest.xml");
+                """
+                [[ $* =~ -Dtest.reports=([a-z2-]+) ]] || exit 0
+                reports=target/${BASH_REMATCH[1]}
+                mkdir -p raft/$reports
+                """
+                        + body);
     }
 
     /** Adds a module with one source file and one test. Its pom consists of {@code pom}. */

@@ -57,6 +57,7 @@ final class IncrementalCheckTest extends CheckScriptTestBase {
     @Test
     void skipsNothingInContinuousIntegrationOrOnRequestOrWithOtherTools() throws Exception {
         assertThat(testedModules("--again")).hasSize(3);
+        assertThat(testedModules("--long")).hasSize(3);
         Files.delete(sandbox.bin().resolve("weed"));
         assertThat(testedModules()).hasSize(3);
         sandbox.environment().put("CI", "true");
@@ -87,17 +88,17 @@ final class IncrementalCheckTest extends CheckScriptTestBase {
         for (int run = 0; run < 2; run++) {
             assertThat(sandbox.run("check", "--only", "format").out().lines())
                     .filteredOn(line -> line.endsWith(".java"))
-                    .containsExactly("node/src/main/java/A b.java");
+                    .containsExactly("format    | node/src/main/java/A b.java");
         }
     }
 
     private void mavenFailsTheTestsOf(String module) throws Exception {
-        sandbox.maven(
+        fakeMavenTests(
                 """
                 for module in raft node server; do
                   [[ $* == *io/jangada/$module/* ]] || continue
                   failures=0; [[ $module != %s ]] || failures=1
-                  d=$module/target/surefire-reports; mkdir -p $d
+                  d=$module/$reports; mkdir -p $d
                   echo "<testsuite tests=\\"1\\" failures=\\"$failures\\">" >$d/TEST-a.MainTest.xml
                 done
                 """
@@ -108,6 +109,6 @@ final class IncrementalCheckTest extends CheckScriptTestBase {
         String[] arguments = ("--only build " + String.join(" ", options)).split(" ");
         String out = sandbox.run("check", arguments).out();
         assertThat(out).doesNotContain("did not run");
-        return TESTED.matcher(out).results().map(module -> module.group(1)).toList();
+        return TESTED.matcher(out).results().map(module -> module.group(1)).sorted().toList();
     }
 }

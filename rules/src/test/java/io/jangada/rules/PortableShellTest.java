@@ -44,6 +44,7 @@ final class PortableShellTest {
                 "check",
                 "checks/changes.sh",
                 "checks/maven.sh",
+                "checks/parts.sh",
                 "checks/reports.sh"
             })
     void scriptUsesNothingThatMacOsLacks(String path) {

@@ -10,7 +10,6 @@ import io.jangada.client.MemberStatus;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.client.Result;
-import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.TestProcess;
@@ -44,8 +43,7 @@ final class BackupIT {
 
     @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.withShortTimeouts();
 
-    @TempDir(factory = DiskTempDirFactory.class)
-    private static Path folder;
+    @TempDir private static Path folder;
 
     @BeforeAll
     static void requireTools() {

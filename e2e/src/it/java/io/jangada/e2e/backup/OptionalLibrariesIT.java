@@ -2,7 +2,6 @@ package io.jangada.e2e.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.MetricsScraper;
@@ -18,8 +17,7 @@ import java.util.List;
 
 /** A member pays for the S3 client and for OpenTelemetry only if it is configured to use them. */
 final class OptionalLibrariesIT {
-    @TempDir(factory = DiskTempDirFactory.class)
-    private Path folder;
+    @TempDir private Path folder;
 
     @Test
     void backupToADirectoryLoadsNeitherLibrary() throws IOException {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.client.Client;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
-import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.TestProcess;
@@ -26,8 +25,7 @@ import java.util.regex.Pattern;
 /** {@code revert --from} through the launcher, with each kind of backup. */
 @Tag("long")
 final class RevertFromBackupIT {
-    @TempDir(factory = DiskTempDirFactory.class)
-    private Path folder;
+    @TempDir private Path folder;
 
     @Test
     void revertsCompactedKeysFromAContinuousBackupAndFromFiles() throws Exception {

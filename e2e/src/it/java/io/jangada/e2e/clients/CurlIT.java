@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
-import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.e2e.support.TestProcess.ExitResult;
@@ -69,8 +68,7 @@ final class CurlIT {
 
     @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
 
-    @TempDir(factory = DiskTempDirFactory.class)
-    private static Path folder;
+    @TempDir private static Path folder;
 
     @BeforeAll
     static void requireTools() {

@@ -3,7 +3,6 @@ package io.jangada.e2e.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.e2e.support.TestProcess.ExitResult;
@@ -34,8 +33,7 @@ final class EtcdIdsIT {
     private static final Pattern CLUSTER_ID = Pattern.compile("\"cluster_id\":([0-9]+)");
     private static final Pattern MEMBER = Pattern.compile("\"ID\":([0-9]+),\"name\":\"(\\w+)\"");
 
-    @TempDir(factory = DiskTempDirFactory.class)
-    private Path folder;
+    @TempDir private Path folder;
 
     /** The IDs as etcdctl prints them. */
     private record ClusterIds(String cluster, SortedMap<String, String> members) {}

@@ -41,8 +41,7 @@ final class KubernetesIT {
                             .certificate(
                                     CERTIFICATES.file("root.crt"), CERTIFICATES.file("root.key")));
 
-    @TempDir(factory = DiskTempDirFactory.class)
-    private static Path folder;
+    @TempDir private static Path folder;
 
     private static KubernetesControlPlane kubernetes;
 

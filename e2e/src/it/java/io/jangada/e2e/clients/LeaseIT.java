@@ -7,7 +7,6 @@ import io.jangada.client.KeepAlive;
 import io.jangada.client.Lease;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
-import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.testing.Await;
@@ -32,8 +31,7 @@ final class LeaseIT {
 
     @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
 
-    @TempDir(factory = DiskTempDirFactory.class)
-    private static Path folder;
+    @TempDir private static Path folder;
 
     @BeforeAll
     static void requireTools() {

@@ -2,7 +2,6 @@ package io.jangada.e2e.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.TestProcess;
@@ -33,8 +32,7 @@ final class OtherClientsIT {
 
     @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
 
-    @TempDir(factory = DiskTempDirFactory.class)
-    private Path folder;
+    @TempDir private Path folder;
 
     private static List<String> urls() {
         return CLUSTER.endpoints().stream().map("http://"::concat).toList();

@@ -7,7 +7,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 
 import io.jangada.e2e.deploy.LocalContainers.Container;
-import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.e2e.support.TestProcess.ExitResult;
 import io.jangada.server.etcd.state.ReportedVersions;
@@ -29,8 +28,7 @@ import java.util.Map;
 /** Has Compose resolve the Compose file, and runs its services as {@link LocalContainers}. */
 @Tag("long")
 final class ComposeIT {
-    @TempDir(factory = DiskTempDirFactory.class)
-    private Path folder;
+    @TempDir private Path folder;
 
     private record Service(Container container, List<String> healthCheck) {}
 

@@ -60,13 +60,16 @@ final class DemoIT {
     }
 
     @Test
-    void survivesLeaderKillAndKeepsDataForNextRun() {
+    void survivesLeaderKillAndKeepsDataForNextRun() throws IOException {
         RunningDemo first = start();
         try (Client client = client(first.members())) {
             client.withTimeout(Await.TIMEOUT).put("a", "b");
         }
         ListedMember leader =
                 first.members().stream().filter(ListedMember::leads).findFirst().orElseThrow();
+        assertThat(Files.readString(Path.of("/proc/" + leader.process().pid(), "maps")))
+                .as("the launcher of a clone unpacks the engine's library once")
+                .contains("/server/target/native/rocksdbjni-");
         assertThat(leader.process().destroyForcibly()).isTrue();
         long killed = System.nanoTime();
         List<ListedMember> survivors =
@@ -138,7 +141,7 @@ final class DemoIT {
         return List.of(
                 "env",
                 "--default-signal=HUP", // under nohup, the demo would inherit HUP as ignored
-                JangadaCommand.launcher().toString(),
+                JangadaCommand.cloneLauncher().toString(),
                 "demo",
                 "--port",
                 Integer.toString(port),

@@ -70,13 +70,11 @@ final class HelmChartIT {
                             .certificate(
                                     CERTIFICATES.file("root.crt"), CERTIFICATES.file("root.key")));
 
-    @TempDir(factory = DiskTempDirFactory.class)
-    private static Path controlPlaneFolder;
+    @TempDir private static Path controlPlaneFolder;
 
     private static KubernetesControlPlane kubernetes;
 
-    @TempDir(factory = DiskTempDirFactory.class)
-    private Path folder;
+    @TempDir private Path folder;
 
     private LocalContainers containers;
 

@@ -63,7 +63,7 @@ final class LocalContainers implements AutoCloseable {
                 bin.resolve("jangada"), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    /** Members bypass the launcher, so that they start quickly from the tests' own cache. */
+    /** Members bypass the launcher, so that they get the tests' flags for a quick start. */
     private String entryPoint() {
         List<String> server = JangadaCommand.server();
         return """

@@ -2,7 +2,6 @@ package io.jangada.e2e.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.e2e.support.TestProcess.ExitResult;
@@ -72,8 +71,7 @@ final class ModulePathIT {
 
     @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.single();
 
-    @TempDir(factory = DiskTempDirFactory.class)
-    private static Path folder;
+    @TempDir private static Path folder;
 
     private static String modulePath = "";
 

@@ -9,7 +9,6 @@ import com.google.gson.JsonParser;
 
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
-import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.testing.Await;
@@ -43,8 +42,7 @@ final class MonitoringIT {
     private static final Pattern LEGEND_LABEL = Pattern.compile("\\{\\{(\\w+)}}");
     private static final Pattern LABEL_VALUES = Pattern.compile("label_values\\((.*), (\\w+)\\)");
 
-    @TempDir(factory = DiskTempDirFactory.class)
-    private Path folder;
+    @TempDir private Path folder;
 
     private final int demoPort = FreePorts.range(6);
     private final String tlsMember = "127.0.0.1:" + FreePorts.free();

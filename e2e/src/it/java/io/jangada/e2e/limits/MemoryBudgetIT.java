@@ -84,7 +84,7 @@ final class MemoryBudgetIT {
         assertThat(acknowledged).hasPositiveValue();
         fill(250 - acknowledged.get(), value);
         assertThat(peakResidentBytes(member)).isLessThan(512 * MIB);
-        assertThat(proc(member, "maps")).contains("/server/target/native/rocksdbjni-");
+        assertThat(proc(member, "maps")).containsPattern("/native/.*librocksdbjni-");
 
         member.close();
         member = ready(start(0, 1));

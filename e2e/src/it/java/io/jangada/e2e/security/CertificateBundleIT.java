@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.testing.Await;
@@ -31,8 +30,7 @@ import javax.net.ssl.TrustManager;
 /** The JDK reads its limit for a chain of certificates once, so only a process shows it. */
 @Tag("long")
 final class CertificateBundleIT {
-    @TempDir(factory = DiskTempDirFactory.class)
-    private Path folder;
+    @TempDir private Path folder;
 
     @Test
     void servesAClientThatSendsTwentyCertificates() throws Exception {
@@ -41,7 +39,7 @@ final class CertificateBundleIT {
         Files.writeString(files.file("app.crt"), authority.repeat(19), StandardOpenOption.APPEND);
         int port = FreePorts.free();
         String url = "https://127.0.0.1:" + port;
-        List<String> command = new ArrayList<>(JangadaCommand.server(List.of()));
+        List<String> command = new ArrayList<>(JangadaCommand.server());
         command.addAll(List.of("--data-dir", folder.resolve("data").toString()));
         command.addAll(List.of("--cert-file", files.file("db.crt").toString()));
         command.addAll(List.of("--key-file", files.file("db.key").toString()));

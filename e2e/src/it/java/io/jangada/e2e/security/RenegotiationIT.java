@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.testing.FreePorts;
@@ -30,8 +29,7 @@ import javax.net.ssl.TrustManager;
 final class RenegotiationIT {
     private static final int MILLIS_MAX = 30_000;
 
-    @TempDir(factory = DiskTempDirFactory.class)
-    private Path folder;
+    @TempDir private Path folder;
 
     @ParameterizedTest
     @CsvSource({"auto, BoringSSL", "jdk, the JDK"})

@@ -47,8 +47,7 @@ public final class SecureIT {
      */
     private static final Object RENEWING = new Object();
 
-    @TempDir(factory = DiskTempDirFactory.class)
-    private static Path folder;
+    @TempDir private static Path folder;
 
     public static TestCertificates certificates() {
         try {

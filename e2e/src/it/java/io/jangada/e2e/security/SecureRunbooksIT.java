@@ -6,7 +6,6 @@ import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.KeyValue;
 import io.jangada.client.MemberStatus;
-import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.PreviousRelease;
 import io.jangada.e2e.support.TestProcess;
@@ -53,8 +52,7 @@ final class SecureRunbooksIT {
     private static final int REMOVED = 3;
     private static final String EXISTING = "--initial-cluster-state=existing";
 
-    @TempDir(factory = DiskTempDirFactory.class)
-    private Path folder;
+    @TempDir private Path folder;
 
     private final Server a = new Server("a", "127.0.0.1");
     private final Server b = new Server("b", "127.0.0.2");

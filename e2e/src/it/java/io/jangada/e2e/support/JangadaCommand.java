@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The commands that start the packaged program, and its exit statuses. */
 public final class JangadaCommand {
@@ -19,8 +20,15 @@ public final class JangadaCommand {
     /** The exit status of a member that could not be started. */
     public static final int NOT_STARTED = 1;
 
-    /** The folder with the server's jar and its {@code lib}. */
-    static final Path SERVER_BUILD = Path.of("../server/target").toAbsolutePath().normalize();
+    private static final Path CLONE = Path.of("..").toAbsolutePath().normalize();
+
+    /** The unpacked archive that {@code ./check} provides. Without it, the clone's jars run. */
+    private static final Optional<Path> ARCHIVE =
+            Optional.ofNullable(System.getenv("JANGADA_TEST_INSTALLATION")).map(Path::of);
+
+    private static final Installation CURRENT =
+            ARCHIVE.map(Installation::ofArchive)
+                    .orElseGet(() -> Installation.ofJars(CLONE.resolve("server/target")));
 
     private JangadaCommand() {}
 
@@ -29,18 +37,19 @@ public final class JangadaCommand {
      * the server's flags.
      */
     public static List<String> server() {
-        return server(MemberAotCache.flags());
+        return server(CURRENT.cacheOptions());
     }
 
+    /** As {@link #server()}, with these JVM options in the place of the start-up cache. */
     public static List<String> server(List<String> options) {
-        return main(classPath(), options, "server");
+        return main(CURRENT, options, "server");
     }
 
     /**
      * Runs an offline command, such as {@code verify}, to its end. Its log goes into the folder.
      */
     public static TestProcess.ExitResult runTool(Path folder, String... arguments) {
-        return TestProcess.run(folder, tool(MemberAotCache.flags(), arguments));
+        return TestProcess.run(folder, tool(CURRENT.cacheOptions(), arguments));
     }
 
     /** Runs a client command in this JVM, which saves the start of another one. */
@@ -54,13 +63,13 @@ public final class JangadaCommand {
 
     /** Returns an offline command, such as {@code verify}, with these JVM options. */
     public static List<String> tool(List<String> options, String... arguments) {
-        return main(classPath(), options, arguments);
+        return main(CURRENT, options, arguments);
     }
 
     /** Returns the command that runs the server module of any build with these arguments. */
-    static List<String> main(String classPath, List<String> options, String... arguments) {
+    static List<String> main(Installation files, List<String> options, String... arguments) {
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.add(files.java().toString());
         command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         command.add("-XX:CompileThresholdScaling=5"); // most startup code runs only once
         // The JVM is slow to compile the methods whose profiles are in an AOT cache.
@@ -71,20 +80,21 @@ public final class JangadaCommand {
                         "-XX:-AOTReplayTraining"));
         command.add("--enable-native-access=ALL-UNNAMED");
         command.add("--sun-misc-unsafe-memory-access=allow");
-        command.add(EngineLibrary.OPTION);
+        command.addAll(files.options());
         command.addAll(options);
         command.add("-Djangada.stopAtEndOfInput=true");
-        command.addAll(List.of("-cp", classPath, "io.jangada.server.Main"));
+        command.addAll(List.of("-cp", files.classPath(), "io.jangada.server.Main"));
         command.addAll(List.of(arguments));
         return command;
     }
 
-    /** Returns the launcher script in the repository's root. */
+    /** Returns the launcher of the installation that is tested. */
     public static Path launcher() {
-        return Path.of("..", "jangada").toAbsolutePath().normalize();
+        return ARCHIVE.map(home -> home.resolve("bin/jangada")).orElse(cloneLauncher());
     }
 
-    private static String classPath() {
-        return SERVER_BUILD + "/*:" + SERVER_BUILD.resolve("lib") + "/*";
+    /** Returns the launcher in the repository's root. */
+    public static Path cloneLauncher() {
+        return CLONE.resolve("jangada");
     }
 }

@@ -53,8 +53,7 @@ public enum PreviousRelease {
     public List<String> command(String... arguments) {
         Path jars = jars();
         assertThat(jars.resolve(jar)).as("the server of Jangada %s", version).isRegularFile();
-        String classPath = jars.resolve(jar) + ":" + jars.resolve("lib") + "/*";
-        return JangadaCommand.main(classPath, List.of(), arguments);
+        return JangadaCommand.main(Installation.ofJars(jars), List.of(), arguments);
     }
 
     private Path build(Path work) throws IOException {
