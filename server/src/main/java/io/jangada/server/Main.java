@@ -1,6 +1,7 @@
 package io.jangada.server;
 
 import io.jangada.frontend.memory.MemoryBudget;
+import io.jangada.frontend.tls.Sha1Signatures;
 import io.jangada.server.cli.BackupCommand;
 import io.jangada.server.cli.CertificatesCommand;
 import io.jangada.server.cli.DemoCommand;
@@ -92,6 +93,7 @@ public final class Main {
      * start-up time.
      */
     private static int serve(List<String> flags) throws InterruptedException {
+        Sha1Signatures.allow();
         ServerOutput output = new ServerOutput(flags);
         AtomicReference<MemoryBudget> budget = new AtomicReference<>(MemoryBudget.ofJvm());
         try {

@@ -56,6 +56,10 @@ final class TlsProviderSelector {
         }
     }
 
+    static boolean isAutomatic() {
+        return System.getProperty(PROPERTY, "auto").equals("auto");
+    }
+
     private static Order order(boolean receivesCertificates) {
         String value = System.getProperty(PROPERTY, "auto");
         return switch (value) {

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Security;
 import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.List;
@@ -306,6 +307,13 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
                 peerPort ? port() : SslHandlerFactory.forClientPort(files.tls("server"));
         assertServed(connect(curl, port), nativeTls);
         assertThat(curl.engine().getApplicationProtocol()).isEqualTo(expected);
+    }
+
+    @Test
+    void chosenProviderLeavesTheSecurityPolicyUnchanged() {
+        String policy = Security.getProperty("jdk.tls.disabledAlgorithms");
+        Sha1Signatures.allow();
+        assertThat(Security.getProperty("jdk.tls.disabledAlgorithms")).isEqualTo(policy);
     }
 
     @Test

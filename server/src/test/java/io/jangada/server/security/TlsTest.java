@@ -88,7 +88,6 @@ final class TlsTest extends OnBothTlsProviders {
         try (TestMember member = start("--trusted-ca-file=" + certificates.file("ca.crt"))) {
             assertServed(certificates.clientBuilder(member.address(), "alice"));
             assertRejected(certificates.clientBuilder(member.address(), "foreign"));
-            // This comes last, because it moves the host to the JDK.
             assertRejected(certificates.clientBuilder(member.address()));
         }
     }
