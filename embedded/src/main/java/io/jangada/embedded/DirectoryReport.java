@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.offline.Diagnosis;
 import io.jangada.embedded.internal.offline.ReportText;
 import io.jangada.embedded.internal.offline.VerifiedDirectory;
 import io.jangada.node.storage.Finding;
@@ -103,8 +104,9 @@ public final class DirectoryReport {
             text.add("snapshot", describeSnapshot());
             text.add("configuration", describeConfiguration());
         }
-        for (Finding finding : findings()) {
-            text.add(finding, finding.atNextStart(), finding.advice(remedy(finding)));
+        for (Diagnosis diagnosis : verified.diagnoses()) {
+            Finding finding = diagnosis.finding();
+            text.add(finding, finding.atNextStart(), finding.advice(remedy(diagnosis.cause())));
         }
         return text.finish(isSound());
     }
@@ -127,23 +129,18 @@ public final class DirectoryReport {
         return members.stream().map(ServerId::value).toList();
     }
 
-    private String remedy(Finding finding) {
-        String what = finding.what();
-        if (what.endsWith(LibraryDirectory.UNFINISHED_RESTORE)) {
-            return "delete the directory and restore again";
-        }
-        if (what.endsWith(LibraryDirectory.UNFINISHED_FORCE)) {
-            return "repeat that call";
-        }
-        if (what.startsWith(LibraryDirectory.BOOTS + ": both copies are corrupt")) {
-            return "delete %s, start the member, and re-admit it if its peers refuse it"
-                    .formatted(directory().resolve(LibraryDirectory.BOOTS));
-        }
-        if (what.matches("(?s)the snapshot at index \\d+ cannot be loaded: .*")) {
-            return "use a version of the application that reads this snapshot";
-        }
-        return verified.isOnlyMember()
-                ? "restore a backup"
-                : "remove the member, and add one with a new id and an empty directory";
+    private String remedy(Diagnosis.Cause cause) {
+        return switch (cause) {
+            case UNFINISHED_RESTORE -> "delete the directory and restore again";
+            case INTERRUPTED_FORCE -> "repeat that call";
+            case CORRUPT_BOOTS ->
+                    "delete %s, start the member, and re-admit it if its peers refuse it"
+                            .formatted(directory().resolve(LibraryDirectory.BOOTS));
+            case UNLOADABLE_SNAPSHOT -> "use a version of the application that reads this snapshot";
+            case CORRUPT_STORE, DERIVABLE_STORE_FILE, FOREIGN_STORE, OTHER ->
+                    verified.isOnlyMember()
+                            ? "restore a backup"
+                            : "remove the member, and add one with a new id and an empty directory";
+        };
     }
 }

@@ -71,7 +71,10 @@ final class VerifyTest {
                 new Counter() {
                     @Override
                     public void readSnapshot(InputStream in) throws IOException {
-                        throw new IOException("unknown format");
+                        // The advice must not follow a text that resembles another finding.
+                        throw new IOException(
+                                "an import was not finished; delete the directory and restore"
+                                        + " again");
                     }
                 };
         DirectoryReport damaged = OfflineTools.verify(directory, older);

@@ -26,13 +26,6 @@ public class LibraryDirectory extends DataDirectory<IOException> {
     /** The file with the member's own boots. */
     public static final String BOOTS = MEMBER + "/" + BootFile.FILE;
 
-    /** How the reason ends if {@link #RESTORING} exists. */
-    public static final String UNFINISHED_RESTORE =
-            "was not finished; delete the directory and restore again";
-
-    /** How the reason ends if forcing a new cluster was interrupted. */
-    public static final String UNFINISHED_FORCE = LibraryWording.INSTANCE.forceAgain();
-
     private static final int RECORD_BYTES_MAX = 1 << 20;
 
     /** Serves only as the lock, which has to cover the record as well as the storage. */
@@ -107,7 +100,7 @@ public class LibraryDirectory extends DataDirectory<IOException> {
         // The second name is the marker's while it is being written.
         if (Files.exists(path.resolve(RESTORING))
                 || Files.exists(path.resolve(RESTORING + ".new"))) {
-            throw new IOException("a restore into " + path + " " + UNFINISHED_RESTORE);
+            throw new UnfinishedRestoreException(path);
         }
     }
 

@@ -134,6 +134,7 @@ public record Inspection(
         RecoveryReader reader = new RecoveryReader(disk, files, findings);
         boolean identityRead = tryStep(findings, reader::readIdentity);
         if (identityRead) {
+            // InterruptedForceCheck relies on this being the first refusal.
             tryStep(findings, reader::requireNoInterruptedForce);
             if (expected != null) {
                 tryStep(findings, () -> reader.requireIdentity(expected));

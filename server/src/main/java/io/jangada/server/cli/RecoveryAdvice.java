@@ -1,9 +1,10 @@
 package io.jangada.server.cli;
 
 import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.embedded.internal.offline.Diagnosis;
+import io.jangada.embedded.internal.offline.Diagnosis.Cause;
 import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Finding;
-import io.jangada.server.datadir.ServerDirectory;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,29 +18,17 @@ import java.nio.file.Path;
  * @param action what the operator should do
  */
 record RecoveryAdvice(String atNextStart, String action) {
-    /** The text of the finding for a restore that did not finish. */
-    static final String UNFINISHED_RESTORE =
-            DataDirectory.RESTORING + ": a restore into the directory was not finished";
-
-    /** The start of the finding for a corrupt storage engine. */
-    static final String CORRUPT_STORE = ServerDirectory.STORE + ": ";
-
-    /** The text of the finding for the engine's file that names its manifest. */
-    static final String DAMAGED_CURRENT = "CURRENT: this file of the store is damaged or missing";
-
-    private static final String FOREIGN_STORE_REMEDY =
-            "put this member's own store back, or move that one away";
-
-    /** Returns the advice for {@code finding} in the data directory {@code directory}. */
-    static RecoveryAdvice of(Finding finding, Path directory, boolean isOnlyMember) {
-        if (finding.what().startsWith(CORRUPT_STORE)) {
+    /** Returns the advice for a finding in the data directory {@code directory}. */
+    static RecoveryAdvice of(Diagnosis diagnosis, Path directory, boolean isOnlyMember) {
+        Finding finding = diagnosis.finding();
+        if (diagnosis.cause() == Cause.CORRUPT_STORE) {
             return ofCorruptStore(finding, directory);
         }
-        if (finding.what().equals(DAMAGED_CURRENT)) {
+        if (diagnosis.cause() == Cause.DERIVABLE_STORE_FILE) {
             return new RecoveryAdvice(
                     "the file will be written again; no data is lost", finding.advice(""));
         }
-        String remedy = specificRemedy(finding, directory);
+        String remedy = specificRemedy(diagnosis.cause(), directory);
         String generalRemedy =
                 isOnlyMember
                         ? "restore a backup, or run: jangada repair " + directory
@@ -69,21 +58,16 @@ record RecoveryAdvice(String atNextStart, String action) {
      * Returns the remedy for a finding that {@code jangada repair} cannot fix, or null if the
      * finding has no remedy of its own.
      */
-    static @Nullable String specificRemedy(Finding finding, Path directory) {
-        String what = finding.what();
-        if (what.equals(UNFINISHED_RESTORE)) {
-            return "delete " + directory + " and restore again";
-        }
-        if (what.startsWith(BootFile.FILE + ": both copies are corrupt")) {
-            return "delete the file "
-                    + directory.resolve(DataDirectory.MEMBER).resolve(BootFile.FILE)
-                    + ", start the member, and re-admit it if its peers refuse it";
-        }
-        if (what.endsWith(FOREIGN_STORE_REMEDY)) {
-            return FOREIGN_STORE_REMEDY;
-        }
-        return what.endsWith("start it once more with --force-new-cluster")
-                ? "start it once more with --force-new-cluster"
-                : null;
+    static @Nullable String specificRemedy(Cause cause, Path directory) {
+        return switch (cause) {
+            case UNFINISHED_RESTORE -> "delete " + directory + " and restore again";
+            case CORRUPT_BOOTS ->
+                    "delete the file "
+                            + directory.resolve(DataDirectory.MEMBER).resolve(BootFile.FILE)
+                            + ", start the member, and re-admit it if its peers refuse it";
+            case FOREIGN_STORE -> "put this member's own store back, or move that one away";
+            case INTERRUPTED_FORCE -> "start it once more with --force-new-cluster";
+            case UNLOADABLE_SNAPSHOT, CORRUPT_STORE, DERIVABLE_STORE_FILE, OTHER -> null;
+        };
     }
 }

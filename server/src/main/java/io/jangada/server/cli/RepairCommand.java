@@ -1,6 +1,7 @@
 package io.jangada.server.cli;
 
 import io.jangada.api.internal.ProgressLine;
+import io.jangada.embedded.internal.offline.Diagnosis;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.storage.Disk;
@@ -75,7 +76,7 @@ public final class RepairCommand implements Callable<Integer> {
                     ? replaceStore(report, "its log or the other members")
                     : endWithoutRepair(report);
         }
-        if (report.directory().refusals().stream().anyMatch(this::hasOtherRemedy)) {
+        if (report.directory().diagnoses().stream().anyMatch(this::hasOtherRemedy)) {
             return stillCorrupt(
                     "cannot be repaired until this is resolved: %s; run \"jangada verify\" for the remedy"
                             .formatted(refusalReason(report)));
@@ -114,8 +115,8 @@ public final class RepairCommand implements Callable<Integer> {
         return EXIT_CORRUPT;
     }
 
-    private boolean hasOtherRemedy(Finding finding) {
-        return RecoveryAdvice.specificRemedy(finding, directory) != null;
+    private boolean hasOtherRemedy(Diagnosis diagnosis) {
+        return RecoveryAdvice.specificRemedy(diagnosis.cause(), directory) != null;
     }
 
     private static String refusalReason(ServerVerifier.Report report) {

@@ -3,6 +3,7 @@ package io.jangada.server.cli;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.embedded.internal.offline.Diagnosis.Cause;
 import io.jangada.embedded.internal.offline.DirectoryVerifier;
 import io.jangada.embedded.internal.offline.VerifiedDirectory;
 import io.jangada.kv.engine.EngineException;
@@ -99,7 +100,10 @@ final class ServerVerifier extends DirectoryVerifier<StartupException> {
             add(Finding.Effect.REFUSED, unreadable.userMessage());
         }
         if (new ServerDirectory(directory).hasUnfinishedRestore()) {
-            add(Finding.Effect.REFUSED, RecoveryAdvice.UNFINISHED_RESTORE);
+            add(
+                    Finding.Effect.REFUSED,
+                    DataDirectory.RESTORING + ": a restore into the directory was not finished",
+                    Cause.UNFINISHED_RESTORE);
         }
         return record;
     }
@@ -125,9 +129,9 @@ final class ServerVerifier extends DirectoryVerifier<StartupException> {
     }
 
     @Override
-    protected void checkContents(StorageReader reader, Consumer<Finding> findings)
+    protected void checkContents(StorageReader reader, Consumer<Finding> unloadable)
             throws IOException {
-        snapshot = SnapshotCheck.of(reader, findings);
+        snapshot = SnapshotCheck.of(reader, unloadable);
         if (withBlackBox) {
             checkBlackBox(directory.resolve(ServerDirectory.BLACK_BOX));
         }
@@ -138,9 +142,13 @@ final class ServerVerifier extends DirectoryVerifier<StartupException> {
         if (store.corruption() != null) {
             add(
                     soFar.hasOtherVoters() ? Finding.Effect.UNUSED : Finding.Effect.REFUSED,
-                    RecoveryAdvice.CORRUPT_STORE + store.corruption());
+                    ServerDirectory.STORE + ": " + store.corruption(),
+                    Cause.CORRUPT_STORE);
         } else if (store.contents() != null && StoreInspection.hasDerivableDamage(directory)) {
-            add(Finding.Effect.MENDED, RecoveryAdvice.DAMAGED_CURRENT);
+            add(
+                    Finding.Effect.MENDED,
+                    "CURRENT: this file of the store is damaged or missing",
+                    Cause.DERIVABLE_STORE_FILE);
         }
         Identity identity = soFar.storage().identity();
         try {
@@ -148,7 +156,7 @@ final class ServerVerifier extends DirectoryVerifier<StartupException> {
                 store.checkOwner(directory, identity);
             }
         } catch (StartupException foreign) {
-            add(Finding.Effect.REFUSED, foreign.userMessage());
+            add(Finding.Effect.REFUSED, foreign.userMessage(), Cause.FOREIGN_STORE);
         }
     }
 

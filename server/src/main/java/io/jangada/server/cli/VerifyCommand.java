@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 
 import io.jangada.database.EngineInspection;
+import io.jangada.embedded.internal.offline.Diagnosis;
 import io.jangada.embedded.internal.offline.ReportText;
 import io.jangada.embedded.internal.offline.VerifiedDirectory;
 import io.jangada.node.storage.Finding;
@@ -97,9 +98,10 @@ public final class VerifyCommand implements Callable<Integer> {
         VerifiedDirectory directory = report.directory();
         ReportText text = new ReportText(directory.path());
         summary(report).forEach(text::add);
-        for (Finding finding : directory.findings()) {
+        for (Diagnosis diagnosis : directory.diagnoses()) {
+            Finding finding = diagnosis.finding();
             RecoveryAdvice advice =
-                    RecoveryAdvice.of(finding, directory.path(), directory.isOnlyMember());
+                    RecoveryAdvice.of(diagnosis, directory.path(), directory.isOnlyMember());
             text.add(finding, advice.atNextStart(), advice.action());
         }
         return text.finish(directory.isSound());
@@ -232,9 +234,10 @@ public final class VerifyCommand implements Callable<Integer> {
 
     private static JsonArray findings(VerifiedDirectory directory) {
         JsonArray findings = new JsonArray();
-        for (Finding finding : directory.findings()) {
+        for (Diagnosis diagnosis : directory.diagnoses()) {
+            Finding finding = diagnosis.finding();
             RecoveryAdvice advice =
-                    RecoveryAdvice.of(finding, directory.path(), directory.isOnlyMember());
+                    RecoveryAdvice.of(diagnosis, directory.path(), directory.isOnlyMember());
             JsonObject json = new JsonObject();
             json.addProperty("what", finding.what());
             json.addProperty("damage", finding.isCorruption());

@@ -2,6 +2,7 @@ package io.jangada.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.embedded.internal.offline.Diagnosis;
 import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Inspection;
 import io.jangada.raft.Members;
@@ -28,13 +29,12 @@ final class RecoveryAdviceTest {
 
     @Test
     void advisesFinishingAnInterruptedForceNewCluster() {
-        Finding finding =
-                new Finding(
-                        Finding.Effect.REFUSED,
-                        "identity: it was interrupted; start it once more with"
-                                + " --force-new-cluster");
+        Diagnosis diagnosis =
+                new Diagnosis(
+                        new Finding(Finding.Effect.REFUSED, "any text"),
+                        Diagnosis.Cause.INTERRUPTED_FORCE);
         for (boolean alone : new boolean[] {true, false}) {
-            assertThat(RecoveryAdvice.of(finding, Path.of("d"), alone).action())
+            assertThat(RecoveryAdvice.of(diagnosis, Path.of("d"), alone).action())
                     .isEqualTo("start it once more with --force-new-cluster");
         }
     }

@@ -4,10 +4,12 @@ import io.jangada.embedded.DirectoryReport;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.LibraryWording;
+import io.jangada.embedded.internal.UnfinishedRestoreException;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.member.BlockingCall;
 import io.jangada.embedded.internal.member.FacadeAccess;
+import io.jangada.embedded.internal.offline.Diagnosis.Cause;
 import io.jangada.embedded.internal.offline.DirectoryVerifier;
 import io.jangada.embedded.internal.offline.VerifiedDirectory;
 import io.jangada.node.DurableStateMachine;
@@ -91,7 +93,12 @@ public final class LibraryVerifier extends DirectoryVerifier<IOException> {
         try {
             return files.readRecord();
         } catch (IOException unusable) {
-            add(Finding.Effect.REFUSED, String.valueOf(unusable.getMessage()));
+            add(
+                    Finding.Effect.REFUSED,
+                    String.valueOf(unusable.getMessage()),
+                    unusable instanceof UnfinishedRestoreException
+                            ? Cause.UNFINISHED_RESTORE
+                            : Cause.OTHER);
             return null;
         }
     }
@@ -104,11 +111,12 @@ public final class LibraryVerifier extends DirectoryVerifier<IOException> {
     }
 
     @Override
-    protected void checkContents(StorageReader reader, Consumer<Finding> findings)
+    protected void checkContents(StorageReader reader, Consumer<Finding> unloadable)
             throws IOException {
         // A snapshot would replace the data of a durable machine.
         if (machine != null && !(machine instanceof DurableStateMachine)) {
-            snapshotLoaded = reader.readNewestSnapshot(call.restorer(machine::restorer), findings);
+            snapshotLoaded =
+                    reader.readNewestSnapshot(call.restorer(machine::restorer), unloadable);
         }
     }
 

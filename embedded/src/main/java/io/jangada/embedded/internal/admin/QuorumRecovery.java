@@ -8,8 +8,8 @@ import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.member.BlockingCall;
 import io.jangada.embedded.internal.offline.ForcedCluster;
-import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.advice.StartRefusedException;
+import io.jangada.node.internal.offline.InterruptedForceCheck;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
@@ -59,15 +59,17 @@ public final class QuorumRecovery {
                 throw refusal("it holds no member");
             }
             Inspection storage;
+            boolean interrupted;
             try (readOnly) {
                 storage = verifier.inspect(readOnly, record);
+                interrupted = InterruptedForceCheck.find(readOnly, storage) != null;
             }
-            checkSurvivor(storage);
+            checkSurvivor(storage, interrupted);
             NewCluster alone = new ForcedCluster(record, ownUrls(record, storage)).create();
             // The storage accepts only its current and its previous id, and a crash may have left
             // the record at the previous one.
             ClusterRecord before = record.withClusterId(clusterId);
-            if (!before.equals(record) && !isInterrupted(storage)) {
+            if (!before.equals(record) && !interrupted) {
                 directory.writeRecord(before);
             }
             long newClusterId = force(before, alone);
@@ -76,7 +78,7 @@ public final class QuorumRecovery {
         }
     }
 
-    private void checkSurvivor(Inspection storage) throws IOException {
+    private void checkSurvivor(Inspection storage, boolean interrupted) throws IOException {
         Identity identity = storage.identity();
         Inspection.Place last = storage.usable();
         if (identity == null || last == null) {
@@ -87,7 +89,8 @@ public final class QuorumRecovery {
                     "it belongs to member %d, not %d"
                             .formatted(identity.memberId().value(), self.value()));
         }
-        if (identity.clusterId() != clusterId && !isInterrupted(storage)) {
+        // After an interruption the directory has the new id, and recovery checks the previous one.
+        if (identity.clusterId() != clusterId && !interrupted) {
             throw refusal(
                     "it belongs to cluster %x, not %x. If an earlier call has recovered it, just start the member"
                             .formatted(identity.clusterId(), clusterId));
@@ -95,12 +98,6 @@ public final class QuorumRecovery {
         if (last.index() == 0) {
             throw refusal("its log is empty, so the new cluster would have no data");
         }
-    }
-
-    /** The directory then has the new id already, and recovery checks the previous one. */
-    private static boolean isInterrupted(Inspection storage) {
-        return storage.findings().stream()
-                .anyMatch(finding -> StartRefusal.InterruptedForce.isReportedBy(finding.what()));
     }
 
     private List<String> ownUrls(ClusterRecord record, Inspection storage) throws IOException {

@@ -2,12 +2,14 @@ package io.jangada.embedded.internal.offline;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.embedded.internal.offline.Diagnosis.Cause;
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.StorageReader;
 import io.jangada.node.internal.advice.ServerWording;
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.internal.advice.Wording;
+import io.jangada.node.internal.offline.InterruptedForceCheck;
 import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Finding;
@@ -31,7 +33,7 @@ import java.util.function.Supplier;
  */
 public abstract class DirectoryVerifier<E extends Exception> {
     protected final Path directory;
-    private final List<Finding> findings = new ArrayList<>();
+    private final List<Diagnosis> diagnoses = new ArrayList<>();
 
     protected DirectoryVerifier(Path directory) {
         this.directory = directory;
@@ -46,18 +48,20 @@ public abstract class DirectoryVerifier<E extends Exception> {
             add(Finding.Effect.IGNORED, DataDirectory.PEERS + ": " + describePeersDamage(damaged));
         }
         Inspection storage = inspect(disk, record);
-        checkMachine(new VerifiedDirectory(directory, record, storage, findings));
+        checkMachine(new VerifiedDirectory(directory, record, storage, diagnoses));
+        Finding interruptedForce = InterruptedForceCheck.find(disk, storage);
         for (Finding finding : storage.findings()) {
-            boolean interrupted = StartRefusal.InterruptedForce.isReportedBy(finding.what());
-            add(
-                    finding.effect(),
-                    interrupted
-                            ? new StartRefusal.InterruptedForce().describe(wording())
-                            : finding.what());
+            if (finding.equals(interruptedForce)) {
+                refuse(new StartRefusal.InterruptedForce());
+            } else {
+                add(finding.effect(), finding.what());
+            }
         }
         checkBoots(disk, storage.identity());
-        checkContents(new StorageReader(disk, storage), findings::add);
-        return new VerifiedDirectory(directory, record, storage, findings);
+        checkContents(
+                new StorageReader(disk, storage),
+                finding -> add(finding.effect(), finding.what(), Cause.UNLOADABLE_SNAPSHOT));
+        return new VerifiedDirectory(directory, record, storage, diagnoses);
     }
 
     private void checkBoots(Disk disk, @Nullable Identity identity) {
@@ -66,10 +70,18 @@ public abstract class DirectoryVerifier<E extends Exception> {
                 BootFile.open(disk, identity);
             }
         } catch (IOException unreadable) {
-            add(
-                    Finding.Effect.REFUSED,
-                    StartRefusedException.refusalOf(unreadable).describe(wording()));
+            refuse(StartRefusedException.refusalOf(unreadable));
         }
+    }
+
+    private void refuse(StartRefusal refusal) {
+        Cause cause =
+                switch (refusal) {
+                    case StartRefusal.InterruptedForce ignored -> Cause.INTERRUPTED_FORCE;
+                    case StartRefusal.CorruptBoots ignored -> Cause.CORRUPT_BOOTS;
+                    default -> Cause.OTHER;
+                };
+        add(Finding.Effect.REFUSED, refusal.describe(wording()), cause);
     }
 
     /** Reads only the storage. */
@@ -90,7 +102,11 @@ public abstract class DirectoryVerifier<E extends Exception> {
     }
 
     protected final void add(Finding.Effect effect, String what) {
-        findings.add(new Finding(effect, what));
+        add(effect, what, Cause.OTHER);
+    }
+
+    protected final void add(Finding.Effect effect, String what, Cause cause) {
+        diagnoses.add(new Diagnosis(new Finding(effect, what), cause));
     }
 
     /** Reports what is wrong with the record. Returns null if it is missing or unreadable. */
@@ -102,8 +118,12 @@ public abstract class DirectoryVerifier<E extends Exception> {
     /** Checks the files of a durable state machine. */
     protected void checkMachine(VerifiedDirectory soFar) {}
 
-    /** Checks what only the product can parse, such as the state in the newest snapshot. */
-    protected abstract void checkContents(StorageReader reader, Consumer<Finding> findings)
+    /**
+     * Checks what only the product can parse, such as the state in the newest snapshot.
+     *
+     * @param unloadable takes the finding of a snapshot that cannot be loaded
+     */
+    protected abstract void checkContents(StorageReader reader, Consumer<Finding> unloadable)
             throws IOException;
 
     protected Wording wording() {

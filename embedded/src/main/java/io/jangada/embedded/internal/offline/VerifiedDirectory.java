@@ -19,14 +19,18 @@ import java.util.Set;
  * @param record null if it is missing or unreadable
  */
 public record VerifiedDirectory(
-        Path path, @Nullable ClusterRecord record, Inspection storage, List<Finding> findings) {
+        Path path, @Nullable ClusterRecord record, Inspection storage, List<Diagnosis> diagnoses) {
     public VerifiedDirectory {
-        findings = List.copyOf(findings);
+        diagnoses = List.copyOf(diagnoses);
+    }
+
+    public List<Finding> findings() {
+        return diagnoses.stream().map(Diagnosis::finding).toList();
     }
 
     /** Whether no finding is worse than what an ordinary crash can leave behind. */
     public boolean isSound() {
-        return findings.stream().noneMatch(Finding::isCorruption);
+        return findings().stream().noneMatch(Finding::isCorruption);
     }
 
     public boolean canStart() {
@@ -35,12 +39,12 @@ public record VerifiedDirectory(
 
     /** The findings that prevent a start. */
     public List<Finding> refusals() {
-        return findings.stream().filter(each -> each.effect() == Finding.Effect.REFUSED).toList();
+        return findings().stream().filter(each -> each.effect() == Finding.Effect.REFUSED).toList();
     }
 
     /** Whether the log has damaged entries that the member would fetch from its peers. */
     public boolean awaitsEntries() {
-        return findings.stream().anyMatch(finding -> finding.effect() == Finding.Effect.SUSPECT);
+        return findings().stream().anyMatch(finding -> finding.effect() == Finding.Effect.SUSPECT);
     }
 
     public @Nullable Identity expectedIdentity() {

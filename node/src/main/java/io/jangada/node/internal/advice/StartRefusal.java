@@ -20,12 +20,7 @@ public sealed interface StartRefusal {
     record MachineMismatch(String what) implements StartRefusal {}
 
     /** Forcing a new cluster was interrupted, and only forcing again completes it. */
-    record InterruptedForce() implements StartRefusal {
-        /** A finding, whose components are released, can hold only the text. */
-        public static boolean isReportedBy(String finding) {
-            return finding.equals(new InterruptedForce().describe(ServerWording.INSTANCE));
-        }
-    }
+    record InterruptedForce() implements StartRefusal {}
 
     /** Neither copy in the file of boots is intact. */
     record CorruptBoots(String file, int secondOffset, ServerId self) implements StartRefusal {}

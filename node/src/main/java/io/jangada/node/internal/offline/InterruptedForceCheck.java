@@ -1,0 +1,48 @@
+package io.jangada.node.internal.offline;
+
+import io.jangada.node.internal.advice.StartRefusal;
+import io.jangada.node.internal.disk.FindingCollector;
+import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.recovery.RecoveryReader;
+import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Finding;
+import io.jangada.node.storage.Inspection;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+
+/** Reads from a stopped member's identity whether forcing a new cluster was interrupted. */
+public final class InterruptedForceCheck {
+    private InterruptedForceCheck() {}
+
+    /**
+     * Returns the finding that reports the interruption, or null if there was none.
+     *
+     * @param disk the disk that was given to {@link Inspection#of}
+     */
+    public static @Nullable Finding find(Disk disk, Inspection inspection) throws IOException {
+        if (inspection.identity() == null || !inspection.isRefused() || !isInterrupted(disk)) {
+            return null;
+        }
+        // An inspection checks this first, as soon as it has read the identity.
+        return inspection.findings().stream()
+                .filter(finding -> finding.effect() == Finding.Effect.REFUSED)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static boolean isInterrupted(Disk disk) throws IOException {
+        RecoveryReader reader = new RecoveryReader(disk, disk.list(), new FindingCollector());
+        try {
+            reader.readIdentity();
+            reader.requireNoInterruptedForce();
+            return false;
+        } catch (RecoveryException refused) {
+            return refused.refusal() instanceof StartRefusal.InterruptedForce;
+        } catch (MetadataBlock.NewerFormatException unreadable) {
+            throw new IOException(unreadable.getMessage(), unreadable);
+        }
+    }
+}
