@@ -3,6 +3,8 @@ package io.jangada.backup;
 import io.jangada.embedded.internal.backup.BackupDefect;
 import io.jangada.embedded.internal.backup.BackupReader;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -10,6 +12,8 @@ import java.nio.file.Path;
 
 /** Decodes a backup of the server. Each error gives the file, the offset and what to do. */
 record StoreBackupDecoder(Path file) implements BackupReader.Decoder<StoreBackupHeader> {
+    private static final String USE_ITS_VERSION = "use the version of Jangada that wrote it";
+
     @Override
     public StoreBackupHeader readHeader(BackupReader<?> in) throws IOException {
         long length = Files.size(file);
@@ -18,8 +22,7 @@ record StoreBackupDecoder(Path file) implements BackupReader.Decoder<StoreBackup
         }
         ByteBuffer bytes = in.read(StoreBackupHeader.HEADER_BYTES);
         if (bytes.getLong(0) != StoreBackupHeader.MAGIC) {
-            throw new IOException(
-                    file + " at 0: not a Jangada backup; check that this is the right file");
+            throw invalid(0, "not a Jangada backup", "check that this is the right file");
         }
         if (!StoreBackupHeader.hasValidCrc(bytes)) {
             throw invalid(0, "the header is corrupt");
@@ -27,9 +30,10 @@ record StoreBackupDecoder(Path file) implements BackupReader.Decoder<StoreBackup
         int format = bytes.getInt(8);
         if (format != StoreBackupHeader.FORMAT
                 && format != StoreBackupHeader.FORMAT_WITH_CLUSTER_VERSION) {
-            throw new IOException(
-                    "%s at 8: backup format %d is not supported, only 1 and 2; use the version of Jangada that wrote it"
-                            .formatted(file, format));
+            throw invalid(
+                    8,
+                    "backup format %d is not supported, only 1 and 2".formatted(format),
+                    USE_ITS_VERSION);
         }
         if (!StoreBackupHeader.hasValidSizes(bytes)) {
             throw invalid(0, "the header has an invalid chunk size or snapshot size");
@@ -46,9 +50,7 @@ record StoreBackupDecoder(Path file) implements BackupReader.Decoder<StoreBackup
             return;
         }
         if (lacksHash) {
-            throw new IOException(
-                    "%s at %d: snapshot missing hash but --skip-hash-check=false"
-                            .formatted(file, length));
+            throw invalid(length, "snapshot missing hash but --skip-hash-check=false", null);
         }
         if (length > expected) {
             throw invalid(
@@ -63,10 +65,7 @@ record StoreBackupDecoder(Path file) implements BackupReader.Decoder<StoreBackup
         return switch (defect) {
             case BackupDefect.Truncated() -> invalid(at, "the file is truncated");
             case BackupDefect.UnsupportedVersion(String why) ->
-                    new IOException(
-                            "%s at %d: %s; use the version of Jangada that wrote it"
-                                    .formatted(
-                                            file, StoreBackupHeader.CLUSTER_VERSION_OFFSET, why));
+                    invalid(StoreBackupHeader.CLUSTER_VERSION_OFFSET, why, USE_ITS_VERSION);
             case BackupDefect.CorruptChunk(long number) ->
                     invalid(at, "chunk " + number + " is corrupt");
             case BackupDefect.CorruptTrailer(int position) ->
@@ -76,12 +75,15 @@ record StoreBackupDecoder(Path file) implements BackupReader.Decoder<StoreBackup
             case BackupDefect.WrongHash(String stored, String computed) ->
                     invalid(at, "expected sha256 %s, got %s".formatted(stored, computed));
             case BackupDefect.ExtraBytes _, BackupDefect.Replaced _ ->
-                    new IOException(file + " has changed since it was verified");
+                    new InvalidBackupException(file, "has changed since it was verified", null);
         };
     }
 
     IOException invalid(long at, String what) {
-        return new IOException(
-                "%s at %d: %s; use another copy, or take another backup".formatted(file, at, what));
+        return invalid(at, what, "use another copy, or take another backup");
+    }
+
+    private IOException invalid(long at, String what, @Nullable String remedy) {
+        return new InvalidBackupException(file, "at " + at + ": " + what, remedy);
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.backup.archive;
 
 import io.jangada.backup.BackupFile;
+import io.jangada.backup.InvalidBackupException;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,9 +25,10 @@ final class FullDownload {
         BackupFile backup;
         try {
             backup = BackupFile.read(file, /* verifyHash= */ true, _ -> {});
-        } catch (IOException invalid) {
-            String defect = String.valueOf(invalid.getMessage()).replace(file + " ", "");
-            throw new DamagedFileException(defect.split(";", 2)[0]);
+        } catch (InvalidBackupException invalid) {
+            throw new DamagedFileException(invalid.defect());
+        } catch (IOException unreadable) {
+            throw new DamagedFileException(String.valueOf(unreadable.getMessage()));
         }
         if (backup.header().clusterId() != timeline.clusterId()
                 || backup.header().index() != full.moment().index()
