@@ -37,6 +37,9 @@ public record RunPlan(WorkloadKind workload, Profile profile, @Nullable Variant 
             return scene;
         }
         Setup setup = Setups.withSmallChunks(scene.setup());
+        if (variant == Variant.CATCH_UP_RACES) {
+            setup = Setups.withSnapshotsOnRequest(setup);
+        }
         List<Trouble> faults = ScriptedFaults.afterTargetsReport(scene.troubles(), setup.pace());
         return new Scene(scene.seed(), setup, scene.load(), faults);
     }

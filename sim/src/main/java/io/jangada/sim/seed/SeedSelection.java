@@ -31,7 +31,11 @@ public record SeedSelection(
         if (workload == WorkloadKind.HOSTS && profile != Profile.SHIPPED) {
             throw new IllegalArgumentException("the workload hosts requires the profile shipped");
         }
-        if (variant != null && !hasVariants(workload, profile)) {
+        boolean racesWithChecks =
+                variant == Variant.CATCH_UP_RACES
+                        && workload == WorkloadKind.CONSISTENCY
+                        && profile == Profile.SHIPPED;
+        if (variant != null && !racesWithChecks && !hasVariants(workload, profile)) {
             throw new IllegalArgumentException(
                     "--variant requires the profile shipped, and the workload key-value or"
                             + " database");

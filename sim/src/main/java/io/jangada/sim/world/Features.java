@@ -104,6 +104,9 @@ public final class Features<R> {
             checkSessions();
             if (world.workload() instanceof StoreWorkload<R> store) {
                 store.enableSessions();
+                if (variants.contains(Variant.COMPACTION_WATCH)) {
+                    store.watchEachCompaction();
+                }
                 HealingGoal timers = store.enableTimers(world.choice("server timers"));
                 if (timers != null) {
                     world.addHealingGoal(timers);

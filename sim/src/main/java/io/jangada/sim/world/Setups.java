@@ -25,6 +25,23 @@ public final class Setups {
         return withStorage(setup, smallChunks, setup.snapshots());
     }
 
+    /**
+     * Returns a copy whose members take a snapshot only when asked, and retain no log behind it.
+     */
+    public static Setup withSnapshotsOnRequest(Setup setup) {
+        SnapshotPolicy rare = SnapshotPolicy.DEFAULT;
+        return withSnapshots(
+                setup,
+                new SnapshotPolicy(
+                        rare.bytes(),
+                        rare.entries(),
+                        rare.time(),
+                        0,
+                        0,
+                        rare.bytesPerSecond(),
+                        setup.snapshots().fetchTimeout()));
+    }
+
     public static Setup withSnapshots(Setup setup, SnapshotPolicy snapshots) {
         return withStorage(setup, setup.limits(), snapshots);
     }

@@ -18,6 +18,12 @@ public interface StoreWorkload<R> extends Workload<R> {
     default void enableSessions() {}
 
     /**
+     * Called before the run if a watch starts at each compaction's revision, before the versions
+     * below it are freed.
+     */
+    default void watchEachCompaction() {}
+
+    /**
      * Called before the run if members run a server's timers. Returns their liveness condition, if
      * the workload has them.
      */

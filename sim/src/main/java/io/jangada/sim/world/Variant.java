@@ -1,6 +1,7 @@
 package io.jangada.sim.world;
 
 import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.internal.cluster.CatchUpRaces;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.LogDamageInjector;
 import io.jangada.sim.internal.cluster.SimWorld;
@@ -52,12 +53,18 @@ public enum Variant {
     STORE_DAMAGE,
 
     /** See {@link StoreOperator}. */
-    LOST_STORE;
+    LOST_STORE,
+
+    /** See {@link CatchUpRaces}. */
+    CATCH_UP_RACES,
+
+    /** See {@link StoreWorkload#watchEachCompaction}. */
+    COMPACTION_WATCH;
 
     /** Creates the extension, before any host has started. */
     <R> Extension extension(SimWorld<R> world) {
         return switch (this) {
-            case NONE -> new Extension() {};
+            case NONE, COMPACTION_WATCH -> new Extension() {};
             case OLD_RELEASE -> new RollingUpgrade(world, /* stalled= */ true);
             case ROLLING_UPGRADE -> new RollingUpgrade(world, /* stalled= */ false);
             case FOUNDING -> new FoundingAccidents(world);
@@ -70,6 +77,7 @@ public enum Variant {
             case SNAPSHOT_FAILURE -> new SnapshotFailures(world);
             case STORE_DAMAGE -> new StoreDamageInjector(world);
             case LOST_STORE -> new StoreOperator<>(world);
+            case CATCH_UP_RACES -> new CatchUpRaces<>(world);
         };
     }
 
@@ -79,12 +87,22 @@ public enum Variant {
                 || this == APPLY_STALL
                 || this == DISK_ROLLBACK
                 || this == LOG_DAMAGE
-                || this == SNAPSHOT_FAILURE;
+                || this == SNAPSHOT_FAILURE
+                || isScripted();
+    }
+
+    /**
+     * Whether it aims at particular interleavings. No seed draws such a variant, and it damages no
+     * member.
+     */
+    public boolean isScripted() {
+        return this == CATCH_UP_RACES || this == COMPACTION_WATCH;
     }
 
     /** Draws by rendezvous hashing, so that a new variant changes only the seeds that it takes. */
     public static Variant draw(long seed) {
         return Stream.of(values())
+                .filter(each -> !each.isScripted())
                 .max(Comparator.comparingLong(each -> KeyedRandom.of(seed, each.label(), 0).bits()))
                 .orElseThrow();
     }

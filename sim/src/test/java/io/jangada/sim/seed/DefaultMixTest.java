@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Checks that the simulator's default is the member that ships. */
 final class DefaultMixTest {
@@ -73,13 +74,14 @@ final class DefaultMixTest {
     }
 
     @Test
-    void defaultSeedsDrawEveryVariant() {
+    void defaultSeedsDrawEveryVariantThatIsNotScripted() {
         assertThat(
                         LongStream.rangeClosed(1, 100)
                                 .mapToObj(seed ->
                                         SeedSelection.of(Family.MIX).plans(seed).getFirst()))
                 .extracting(RunPlan::variant)
-                .contains(Variant.values());
+                .hasSameElementsAs(
+                        Stream.of(Variant.values()).filter(each -> !each.isScripted()).toList());
     }
 
     @Test

@@ -178,7 +178,7 @@ final class FaultInjector<R> {
         }
     }
 
-    private void cut(SimHost<R> from, SimHost<R> to, long nanos) {
+    void cut(SimHost<R> from, SimHost<R> to, long nanos) {
         world.network().cut(from.number, to.number, world.now() + nanos);
         world.extensions.forEach(each -> each.onCut(from, to));
     }

@@ -14,6 +14,7 @@ import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.internal.cluster.CatchUpRaces;
 import io.jangada.sim.load.ConsistencyCase;
 import io.jangada.sim.load.SimThread;
 import io.jangada.sim.load.ViolationReporter;
@@ -217,6 +218,10 @@ final class ConsistencyHost implements CheckHost {
     public void propose(Bytes command) {
         if (!load.allowsChecks()) {
             reporter.violation("K5", id() + " proposed a consistency check at cluster version 1");
+        }
+        if (hashing) {
+            // The verdict on this hash may still wait for the reports of slower members.
+            process.world().find(CatchUpRaces.class).ifPresent(races -> races.provokeRestore(id()));
         }
         hashing = false; // The checker proposes nothing during a hash, and a report at its end.
         if (!load.hasEnded()) {

@@ -30,6 +30,7 @@ import io.jangada.sim.world.Cluster;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -52,7 +53,7 @@ final class CheckedReplica implements EngineDatabase.Checker {
     private final ReferenceLog log;
     private final ViolationReporter reporter;
     private Predicate<Runnable> tryWithUnreadableValues = command -> false;
-    private Runnable afterBatch = () -> {};
+    private final List<Runnable> afterBatch = new ArrayList<>();
     private long appliedIndex;
     private boolean loadingSnapshot;
     private @Nullable SimWatchThread dispatcher;
@@ -177,11 +178,11 @@ final class CheckedReplica implements EngineDatabase.Checker {
             dispatcher.storeChanged(loadingSnapshot);
         }
         loadingSnapshot = false;
-        afterBatch.run();
+        afterBatch.forEach(Runnable::run);
     }
 
     void afterEachBatch(Runnable listener) {
-        afterBatch = listener;
+        afterBatch.add(listener);
     }
 
     @Override

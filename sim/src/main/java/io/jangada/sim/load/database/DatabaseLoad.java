@@ -34,6 +34,7 @@ public final class DatabaseLoad extends ClientLoad implements StoreWorkload<Resu
     private final List<DatabaseClient> clients = new ArrayList<>();
     private @Nullable CompactionSweepCheck sweepCheck;
     private @Nullable ClusterTimers timers;
+    private boolean watchesCompactions;
 
     /**
      * @param size each client comes with one watch client, and an administrator joins them. The
@@ -65,7 +66,16 @@ public final class DatabaseLoad extends ClientLoad implements StoreWorkload<Resu
     }
 
     @Override
+    public void watchEachCompaction() {
+        watchesCompactions = true;
+    }
+
+    @Override
     public void onStarted(HostProcess<Result> process, StateMachine<Result> machine) {
+        if (watchesCompactions) {
+            CheckedReplica replica = CheckedReplica.of(machine);
+            replica.afterEachBatch(new CompactionWatch(replica, reporter)::afterBatch);
+        }
         if (timers != null) {
             timers.onStarted(process, CheckedReplica.of(machine));
         }
