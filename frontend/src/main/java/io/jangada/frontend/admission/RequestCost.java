@@ -7,7 +7,9 @@ import com.google.protobuf.WireFormat;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.HeapCost;
 import io.jangada.frontend.memory.MemoryAccount;
 
@@ -21,10 +23,12 @@ public final class RequestCost {
     /** The parsed request, the store's command and the log entry. */
     private static final int COPIES = 3;
 
-    /** A nested message or an unknown field, with what the store makes of it. */
+    /**
+     * An operation, another nested message or an unknown field, with what the store makes of it.
+     */
     static final int ELEMENT_BYTES = 384;
 
-    /** The heap has room for elements of this fraction of the account even if that is full. */
+    /** The heap's headroom holds elements of this fraction of the account. */
     private static final int ACCOUNT_DIVISOR = 3;
 
     /** Deeper than any parser goes, which then reports the request. */
@@ -44,22 +48,36 @@ public final class RequestCost {
         return accountBytes / ELEMENT_BYTES;
     }
 
-    /** Returns the elements that one request may have however full the account is. */
+    /** Returns the elements that one request may have if the account is full, but has no loan. */
     public static long elementsGuaranteed(long accountBytes) {
         return elementsMax(accountBytes) / ACCOUNT_DIVISOR;
     }
 
     /**
-     * Returns how many of the elements that a request has just reserved may be parsed. The account
+     * Returns how many of the elements that a call has just reserved may be parsed. The account
      * grants one large request at a time whatever is free, so the reservation alone does not tell.
+     * The elements get what was free, and what the account's loan leaves of the headroom.
      */
-    public static long elementsAffordable(MemoryAccount account, long reservedElements) {
+    public static long elementsAffordable(CallMemory call, long reservedElements) {
+        MemoryAccount account = call.client().account();
         long guaranteed = elementsGuaranteed(account.totalBytes());
-        if (reservedElements <= guaranteed) {
-            return guaranteed; // An ordinary request takes no lock.
+        // A loan is at most half of the headroom.
+        long inHeadroom =
+                Math.max(guaranteed / 2, guaranteed - account.loanBytes() / ELEMENT_BYTES);
+        if (reservedElements <= inHeadroom) {
+            return inHeadroom; // An ordinary request takes no lock.
         }
-        long uncovered = Math.ceilDiv(account.overdraftBytes(), ELEMENT_BYTES);
-        return Math.max(guaranteed, reservedElements - uncovered);
+        long coveredBytes = Math.max(0, call.requestBytes() - account.overdraftBytes());
+        return inHeadroom + coveredBytes / ELEMENT_BYTES;
+    }
+
+    /**
+     * Returns whether each value of a field counts. The request in an operation is part of that.
+     */
+    public static boolean isElement(FieldDescriptor field) {
+        return field.isRepeated()
+                || (field.getType() == FieldDescriptor.Type.MESSAGE
+                        && !field.getContainingType().equals(RequestOp.getDescriptor()));
     }
 
     /** Returns the error for a request with more than {@link #elementsMax} elements. */
@@ -72,8 +90,8 @@ public final class RequestCost {
     }
 
     /**
-     * Counts nested messages, the values of repeated fields, and unknown fields. Counting ends
-     * above {@code elementsMax}, and at malformed input, where the parser also stops.
+     * Counts the {@linkplain #isElement elements} and the unknown fields. Counting ends above
+     * {@code elementsMax}, and at malformed input, where the parser also stops.
      */
     public static long countElements(CodedInputStream in, Descriptor type, long elementsMax) {
         ElementCounter counter = new ElementCounter(in, elementsMax);
@@ -119,7 +137,7 @@ public final class RequestCost {
             int wireType = WireFormat.getTagWireType(tag);
             boolean delimited = wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED;
             if (delimited && field.getType() == FieldDescriptor.Type.MESSAGE && depth < DEPTH_MAX) {
-                elements++;
+                elements += isElement(field) ? 1 : 0;
                 int outer = in.pushLimit(in.readRawVarint32());
                 countMessage(field.getMessageType(), depth + 1);
                 in.popLimit(outer);

@@ -147,7 +147,7 @@ final class JsonRequestParser {
     private Object readValue(Message.Builder parent, FieldDescriptor field, int depth)
             throws IOException {
         boolean nested = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
-        if (nested || field.isRepeated()) {
+        if (RequestCost.isElement(field)) {
             countElement();
         }
         return nested && reader.peek() == JsonToken.BEGIN_OBJECT

@@ -14,7 +14,6 @@ import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.RequestBody;
 import io.jangada.frontend.http.RequestSource;
 import io.jangada.frontend.memory.CallMemory;
-import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -190,9 +189,8 @@ final class JsonRequestReader implements RequestBody.Listener {
         received = null;
         deliveredAny = true;
         demand--;
-        MemoryAccount account = memory.client().account();
         long reserved = Math.min(text.elementsMax(), elementsMax);
-        long affordable = RequestCost.elementsAffordable(account, reserved);
+        long affordable = RequestCost.elementsAffordable(memory, reserved);
         boolean isShort = affordable < reserved;
         JsonRequestParser parser =
                 new JsonRequestParser(
@@ -202,7 +200,7 @@ final class JsonRequestReader implements RequestBody.Listener {
             request = parser.parse();
         } catch (StatusRuntimeException invalid) {
             if (isShort && parser.elements() > affordable) {
-                account.reportShortage(MemoryKind.REQUESTS);
+                memory.client().account().reportShortage(MemoryKind.REQUESTS);
                 call.abort(RequestErrors.NO_MEMORY);
             } else {
                 call.abort(invalid.getStatus());

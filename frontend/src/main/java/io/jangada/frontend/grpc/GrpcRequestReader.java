@@ -171,7 +171,7 @@ final class GrpcRequestReader implements RequestBody.Listener {
     }
 
     private void deliver() {
-        if (elements > RequestCost.elementsAffordable(memory.client().account(), elements)) {
+        if (elements > RequestCost.elementsAffordable(memory, elements)) {
             memory.client().account().reportShortage(MemoryKind.REQUESTS);
             call.abort(RequestErrors.NO_MEMORY);
             return;

@@ -49,6 +49,7 @@ public final class MemoryAccount {
 
     private final long partBytes;
     private final long commonBytes;
+    private final long loanBytes;
 
     /** What the floors leave of the account and the loan. */
     private final long roomBytesMax;
@@ -81,6 +82,7 @@ public final class MemoryAccount {
             Consumer<String> warnings,
             LongSupplier nanoClock) {
         this.partBytes = totalBytes / MemoryKind.PARTS;
+        this.loanBytes = loanBytes;
         this.advice = advice;
         this.nanoClock = nanoClock;
         this.shortages = new ShortageLog(warnings, advice, nanoClock);
@@ -138,6 +140,11 @@ public final class MemoryAccount {
 
     public long totalBytes() {
         return partBytes * MemoryKind.PARTS;
+    }
+
+    /** Returns what the kinds that last may take beyond {@link #totalBytes}. */
+    public long loanBytes() {
+        return loanBytes;
     }
 
     public long guaranteedBytes(MemoryKind kind) {

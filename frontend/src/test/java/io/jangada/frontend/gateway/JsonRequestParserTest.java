@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.Collections;
 import java.util.List;
 
 final class JsonRequestParserTest {
@@ -89,6 +90,13 @@ final class JsonRequestParserTest {
         assertThatThrownBy(() -> parse("{'compare" + many, empty))
                 .hasMessageEndingWith("too many operations in txn request");
         assertThat(parse("{'other" + many, empty)).isEqualTo(empty);
+    }
+
+    @Test
+    void countsAnOperationAndItsRequestAsOneElement() {
+        String puts = String.join(",", Collections.nCopies(10, "{'requestPut':{}}"));
+        var txn = (TxnRequest) parse("{'success':[" + puts + "]}", TxnRequest.getDefaultInstance());
+        assertThat(txn.getSuccessCount()).isEqualTo(10);
     }
 
     @Test
