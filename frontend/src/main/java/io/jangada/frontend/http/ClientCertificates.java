@@ -10,6 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+
 /**
  * Charges the certificates that open connections have presented. The JDK parses equal certificates
  * into one object, so each counts once. Thread-safe.
@@ -28,6 +31,15 @@ final class ClientCertificates {
 
     ClientCertificates(MemoryAccount account) {
         reservation = account.newClient().newReservation(MemoryKind.CONNECTIONS);
+    }
+
+    /** Returns the certificates that the client has presented, if any. */
+    static List<Certificate> chainOf(SSLSession session) {
+        try {
+            return List.of(session.getPeerCertificates());
+        } catch (SSLPeerUnverifiedException _) {
+            return List.of();
+        }
     }
 
     /** Returns false if there is no room. The caller must {@link #remove} the chain in any case. */
@@ -52,8 +64,12 @@ final class ClientCertificates {
     }
 
     private static long heapBytes(Certificate certificate) {
+        return OBJECT_BYTES + COPIES * encodedBytes(certificate);
+    }
+
+    static long encodedBytes(Certificate certificate) {
         try {
-            return OBJECT_BYTES + (long) COPIES * certificate.getEncoded().length;
+            return certificate.getEncoded().length;
         } catch (CertificateEncodingException impossible) {
             throw new IllegalStateException("a parsed certificate has no encoding", impossible);
         }

@@ -5,6 +5,7 @@ import io.jangada.frontend.memory.ClientMemory;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.ssl.SslHandler;
 
 import org.jspecify.annotations.Nullable;
@@ -18,8 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLEngine;
 
 /** What the requests of one connection share, whatever its protocol. Owned by its event loop. */
 final class ClientConnection {
@@ -47,6 +47,10 @@ final class ClientConnection {
     final ConnectionTable.Entry entry;
     final ConnectionMeter meter;
     final RefusalListener refusals;
+    final Http2Settings http2Settings;
+
+    /** Whether it does without the state that only saves time: a header table and a TLS ticket. */
+    final boolean compact;
 
     /** Set before the first request. Other threads also read it. */
     volatile @Nullable SslHandler tls;
@@ -63,6 +67,8 @@ final class ClientConnection {
             HttpServer server,
             ConnectionTable table) {
         this.table = table;
+        this.compact = table.exceedsGuarantee();
+        this.http2Settings = compact ? server.compactHttp2Settings : server.http2Settings;
         this.refusals = server.refusals;
         this.memory = table.account().newClient();
         this.stalls = new StallMonitor(channel.eventLoop(), memory);
@@ -94,13 +100,11 @@ final class ClientConnection {
                 reason);
     }
 
-    /** Charges the certificates of a finished handshake, or closes the connection. */
-    void chargeCertificates(SSLSession session) {
-        List<Certificate> chain;
-        try {
-            chain = List.of(session.getPeerCertificates());
-        } catch (SSLPeerUnverifiedException _) {
-            return; // The client has presented none.
+    /** Charges what a finished handshake leaves, or closes the connection. */
+    void chargeSession(SSLEngine engine) {
+        List<Certificate> chain = ClientCertificates.chainOf(engine.getSession());
+        if (!meter.tryGrow(SessionTickets.heapBytes(engine, chain)) || chain.isEmpty()) {
+            return;
         }
         if (!table.certificates.add(chain)) {
             channel.eventLoop().execute(this::evict);

@@ -27,8 +27,8 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     // The heap of each layer after an ordinary call, as ClientCostTest measures it.
     static final int SOCKET_BYTES = 2560;
     static final int HTTP1_BYTES = 2560;
-    static final int HTTP2_BYTES = 3584;
-    static final int JDK_TLS_BYTES = 7 << 10;
+    static final int HTTP2_BYTES = 3072;
+    static final int JDK_TLS_BYTES = 4864;
     static final int BORINGSSL_HEAP_BYTES = 2560;
 
     /** The native memory of BoringSSL's engine with RSA certificates, by malloc's count. */
@@ -134,6 +134,7 @@ final class ConnectionMeter extends ChannelDuplexHandler {
         }
         if (handler instanceof Protocol detected) {
             protocol = detected;
+            tableBytes = detected.tableBytes(); // The protocol's charge includes an empty table.
         }
     }
 
@@ -245,10 +246,10 @@ final class ConnectionMeter extends ChannelDuplexHandler {
         SslHandler tls = connection.tls;
         long handshakeBytes = tls == null || tls.handshakeFuture().isDone() ? 0 : receivedBytes;
         long tableGrowth = protocol.tableBytes() - tableBytes;
-        if (tableGrowth > 0) {
+        if (tableGrowth != 0) {
             tableBytes += tableGrowth;
             fixedBytes += tableGrowth;
-            connection.table.growInUse(connection.entry, fixedBytes);
+            connection.table.resizeInUse(connection.entry, fixedBytes);
         }
         long bytes =
                 undecodedBytes

@@ -102,6 +102,12 @@ public final class ConnectionTable {
         return account;
     }
 
+    /** Returns whether further connections take memory that other kinds could use. */
+    boolean exceedsGuarantee() {
+        return account.usedBytes(MemoryKind.CONNECTIONS)
+                > account.guaranteedBytes(MemoryKind.CONNECTIONS);
+    }
+
     /**
      * Adds a connection that holds nothing yet.
      *
@@ -147,10 +153,10 @@ public final class ConnectionTable {
     }
 
     /**
-     * Sets what a connection keeps until it closes, after its calls have made that grow. The
-     * reserve would soon displace the connection, so it may overdraw instead.
+     * Sets what a connection keeps until it closes, after its calls have changed that. The reserve
+     * would soon displace the connection, so it may overdraw instead.
      */
-    synchronized void growInUse(Entry entry, long fixedBytes) {
+    synchronized void resizeInUse(Entry entry, long fixedBytes) {
         if (entry.isEvicted()) {
             return;
         }

@@ -83,13 +83,17 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
                         http2);
     }
 
+    static Http2Settings newSettings(long streamsMax) {
+        return new Http2Settings()
+                .initialWindowSize(STREAM_WINDOW_BYTES)
+                .maxConcurrentStreams(streamsMax)
+                .maxHeaderListSize(ConnectionLimits.HEADER_BYTES_MAX);
+    }
+
     private static Http2Handler create(ClientConnection client, HttpServer.Settings settings) {
         return new Http2Handler(
                 Http2Codec.forServer(settings.streamsMax()),
-                new Http2Settings()
-                        .initialWindowSize(STREAM_WINDOW_BYTES)
-                        .maxConcurrentStreams(settings.streamsMax())
-                        .maxHeaderListSize(ConnectionLimits.HEADER_BYTES_MAX),
+                client.http2Settings,
                 client,
                 settings.steering());
     }

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.http2.Http2Settings;
 
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,10 @@ public final class HttpServer implements AutoCloseable {
     private final AtomicLong nextLimitWarningNanos = new AtomicLong(System.nanoTime());
     private volatile boolean draining;
 
+    // Netty keeps a connection's first SETTINGS and never changes them, so connections share them.
+    final Http2Settings http2Settings;
+    final Http2Settings compactHttp2Settings;
+
     public HttpServer(Settings settings, ConnectionTable table, HttpHandler handler) {
         this(settings, table, handler, RefusalListener.NONE);
     }
@@ -97,6 +102,9 @@ public final class HttpServer implements AutoCloseable {
         this.settings = settings;
         this.socketLimit = new SocketLimit(settings.connectionsMax() + CLOSING_SOCKETS_MAX);
         this.handler = handler;
+        this.http2Settings = Http2Handler.newSettings(settings.streamsMax());
+        this.compactHttp2Settings =
+                Http2Handler.newSettings(settings.streamsMax()).headerTableSize(0);
     }
 
     /** Its idle threads end by themselves, so it needs no shutdown and never rejects a task. */

@@ -19,6 +19,10 @@ final class MeteredHeadersDecoder extends DefaultHttp2HeadersDecoder {
     private static final int ENTRY_HEAP_BYTES = 16;
     private static final int STRING_HEAP_BYTES = 48;
 
+    /** Netty's array has a slot for each entry that the table could hold. */
+    private static final int SLOT_HEAP_BYTES = 4;
+
+    private int tableSizeMax = Http2CodecUtil.DEFAULT_HEADER_TABLE_SIZE;
     private long tableSize;
     private long tableHeapBytes;
 
@@ -34,8 +38,15 @@ final class MeteredHeadersDecoder extends DefaultHttp2HeadersDecoder {
         return ConnectionLimits.HEADER_BLOCK_BYTES_MAX;
     }
 
+    /**
+     * Netty would fail a client that acknowledges a smaller table but keeps using the default one.
+     * The table therefore shrinks only when the client says so, and is charged until then.
+     */
+    @Override
+    public void maxHeaderTableSize(long acknowledged) {}
+
     long tableHeapBytes() {
-        return tableHeapBytes;
+        return tableHeapBytes + (long) SLOT_HEAP_BYTES * (tableSizeMax / ENTRY_SIZE);
     }
 
     @Override
@@ -53,7 +64,9 @@ final class MeteredHeadersDecoder extends DefaultHttp2HeadersDecoder {
         if (first >= 0x80) { // an indexed field
             int _ = readInteger(block, 0x7f);
         } else if (first >= 0x20 && first < 0x40) { // a new size of the table
-            int _ = readInteger(block, 0x1f);
+            tableSizeMax =
+                    Math.min(readInteger(block, 0x1f), Http2CodecUtil.DEFAULT_HEADER_TABLE_SIZE);
+            evict();
         } else {
             boolean inserted = first >= 0x40;
             int strings = readInteger(block, inserted ? 0x3f : 0x0f) == 0 ? 2 : 1;
@@ -64,13 +77,17 @@ final class MeteredHeadersDecoder extends DefaultHttp2HeadersDecoder {
         }
     }
 
-    /** A full table evicts entries, which are taken to be average ones. */
     private void insert(int strings, long textBytes) {
         tableSize += ENTRY_SIZE + textBytes;
         tableHeapBytes += ENTRY_HEAP_BYTES + (long) STRING_HEAP_BYTES * strings + textBytes;
-        if (tableSize > Http2CodecUtil.DEFAULT_HEADER_TABLE_SIZE) {
-            tableHeapBytes = tableHeapBytes * Http2CodecUtil.DEFAULT_HEADER_TABLE_SIZE / tableSize;
-            tableSize = Http2CodecUtil.DEFAULT_HEADER_TABLE_SIZE;
+        evict();
+    }
+
+    /** A full table evicts entries, which are taken to be average ones. */
+    private void evict() {
+        if (tableSize > tableSizeMax) {
+            tableHeapBytes = tableHeapBytes * tableSizeMax / tableSize;
+            tableSize = tableSizeMax;
         }
     }
 

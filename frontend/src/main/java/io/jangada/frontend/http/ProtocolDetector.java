@@ -84,13 +84,16 @@ final class ProtocolDetector extends ByteToMessageDecoder {
                 ReferenceCountUtil.release(handler.engine());
                 return;
             }
+            if (connection.compact) {
+                SessionTickets.withhold(handler.engine());
+            }
             handler.setHandshakeTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             connection.tls = handler;
             var _ =
                     handler.handshakeFuture()
                             .addListener(result -> {
                                 if (result.isSuccess()) {
-                                    connection.chargeCertificates(handler.engine().getSession());
+                                    connection.chargeSession(handler.engine());
                                 }
                             });
             replaceWith(

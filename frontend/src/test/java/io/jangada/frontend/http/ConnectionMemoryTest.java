@@ -200,6 +200,38 @@ final class ConnectionMemoryTest {
         assertThat(used() - full).isPositive().isLessThanOrEqualTo(account.totalBytes() / 16);
     }
 
+    private static String callWith(int stream, String headerBlock) {
+        return frame(
+                Http2FrameTypes.HEADERS,
+                Http2Flags.END_HEADERS | Http2Flags.END_STREAM,
+                stream,
+                headerBlock);
+    }
+
+    @Test
+    void asksForNoHeaderTableBeyondTheGuaranteeAndChargesItUntilTheClientComplies() {
+        String noTable = "\0\1" + int32(0);
+        assertThat(connect(PREFACE).received()).doesNotContain(noTable + "\0\3");
+        account.newClient()
+                .newReservation(MemoryKind.CONNECTIONS)
+                .forceResize(account.guaranteedBytes(MemoryKind.CONNECTIONS));
+        TestConnection client = connect(PREFACE);
+        assertThat(client.received()).contains(noTable + "\0\3");
+        long withEmptyTable = used();
+
+        client.send(frame(Http2FrameTypes.SETTINGS, Http2Flags.ACK, 0, ""));
+        String insertion = "@\1a\1b";
+        String firstEntry = Character.toString(0x80 | 62);
+        client.send(callWith(1, GET_ROOT + insertion) + callWith(3, GET_ROOT + firstEntry));
+        assertThat(exchanges).hasSize(2).allMatch(each -> each.headers().contains("a", "b"));
+        assertThat(used()).isGreaterThan(withEmptyTable);
+
+        String sizeZero = Character.toString(0x20);
+        client.send(callWith(5, sizeZero + GET_ROOT + insertion));
+        assertThat(exchanges).hasSize(3);
+        assertThat(used()).isLessThan(withEmptyTable);
+    }
+
     @Test
     void idleConnectionGivesUpItsFileDescriptor() {
         HttpServer small = newServer(20);

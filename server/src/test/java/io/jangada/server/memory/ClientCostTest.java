@@ -15,6 +15,7 @@ import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.memory.Reservation;
 import io.jangada.server.etcd.state.StateCosts;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
@@ -59,11 +60,12 @@ final class ClientCostTest {
     // The limits of release 0.5.0, with its default budget.
     private static final int CONNECTIONS = 16_384;
     private static final int WATCH_CALLS = 6_400;
+    private static final int WATCHING_CLIENTS = 6_090;
     private static final int WATCHERS = 116_000;
     private static final int LEASES = 526_000;
 
     private static final int CLIENTS = 200;
-    private static final int SESSION_BYTES = 2560;
+    private static final int SESSION_BYTES = 1792;
     private static final long LEASE = 7;
 
     private static TestMember member;
@@ -198,6 +200,27 @@ final class ClientCostTest {
     }
 
     @Test
+    void goClientWithACertificateAmongMany() throws Exception {
+        Cost cost =
+                measure(
+                        CLIENTS / 4,
+                        true,
+                        account.guaranteedBytes(MemoryKind.CONNECTIONS) + 1,
+                        (client, number) -> {
+                            read(client);
+                            for (int i = 0; i < 80; i++) {
+                                client.indexTimeout(50_000_000 + i);
+                            }
+                            watchAndRenew(client, number);
+                        });
+        assertThat(cost.charge).isBetween(cost.heapAtLeast(), cost.heap * 4 / 3);
+        assertThat(WATCHING_CLIENTS * cost.charge)
+                .isLessThan(
+                        account.bytesMax(MemoryKind.STREAMS)
+                                + account.guaranteedBytes(MemoryKind.CONNECTIONS));
+    }
+
+    @Test
     void watchersOnOneStream() throws Exception {
         int watchers = 2000;
         Cost cost =
@@ -219,13 +242,25 @@ final class ClientCostTest {
         return account.usedBytes(MemoryKind.CONNECTIONS) + account.usedBytes(MemoryKind.STREAMS);
     }
 
-    /** Measures what the member frees when the clients leave, while their own objects stay. */
     private static Cost measure(int count, boolean secure, Script script) throws Exception {
+        return measure(count, secure, 0, script);
+    }
+
+    /**
+     * Measures what the member frees when the clients leave, while their own objects stay.
+     *
+     * @param otherBytes what other connections hold while these clients connect
+     */
+    private static Cost measure(int count, boolean secure, long otherBytes, Script script)
+            throws Exception {
         Await.until("earlier clients have left", () -> chargedBytes() == 0);
         List<RawClient> clients = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            clients.add(new RawClient(secure));
-            script.run(clients.getLast(), i);
+        try (Reservation others = account.newClient().newReservation(MemoryKind.CONNECTIONS)) {
+            others.forceResize(otherBytes);
+            for (int i = 0; i < count; i++) {
+                clients.add(new RawClient(secure));
+                script.run(clients.getLast(), i);
+            }
         }
         Heap before = Heap.measure();
         long charge = chargedBytes();
@@ -286,11 +321,14 @@ final class ClientCostTest {
         private static final int WINDOW_UPDATE = 8;
         private static final int END_STREAM = 1;
         private static final int END_HEADERS = 4;
+        private static final int HEADER_TABLE_SIZE = 1;
+        private static final String TABLE_SIZE_ZERO = Character.toString(0x20);
 
         final Socket socket;
         private final Socket outer;
         private int stream = -1;
         private String indexedFields = "";
+        private boolean hasTable = true;
 
         RawClient(boolean secure) throws IOException {
             int port = secure ? tlsPort : member.address().getPort();
@@ -340,12 +378,13 @@ final class ClientCostTest {
                             : "";
             stream += 2;
             String block =
-                    field(":method", "POST")
+                    (hasTable ? "" : TABLE_SIZE_ZERO)
+                            + field(":method", "POST")
                             + field(":scheme", "http")
                             + field(":path", "/etcdserverpb." + method)
                             + field("content-type", "application/grpc")
                             + field("client-api-version", "3.6.0")
-                            + indexedFields;
+                            + (hasTable ? indexedFields : "");
             return preface + frame(HEADERS, END_HEADERS, stream, block);
         }
 
@@ -368,7 +407,12 @@ final class ClientCostTest {
                         in.readInt() == stream
                                 && (lengthAndType & 0xff) == type
                                 && (flagsRead & flags) == flags;
-                in.readFully(new byte[lengthAndType >>> Byte.SIZE]);
+                ByteBuffer payload = ByteBuffer.wrap(in.readNBytes(lengthAndType >>> Byte.SIZE));
+                while ((lengthAndType & 0xff) == SETTINGS && payload.hasRemaining()) {
+                    int setting = payload.getShort();
+                    int value = payload.getInt();
+                    hasTable &= setting != HEADER_TABLE_SIZE || value > 0;
+                }
             }
         }
 
