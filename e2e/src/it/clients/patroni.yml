@@ -1,4 +1,4 @@
-# Shared by both PostgreSQL nodes. PatroniIT sets what differs between them through the environment.
+# Shared by both PostgreSQL nodes. PatroniCases sets what differs between them through the environment.
 scope: jangada
 etcd3:
   username: patroni

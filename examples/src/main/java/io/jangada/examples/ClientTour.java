@@ -12,6 +12,7 @@ import io.jangada.client.Range;
 import io.jangada.client.Watch;
 import io.jangada.client.Watcher;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -28,7 +29,8 @@ public final class ClientTour {
     /** Runs the tour and prints the result of each step to {@code out}. */
     public static void run(List<String> endpoints, Consumer<String> out)
             throws InterruptedException {
-        try (Client client = Client.builder().endpoints(endpoints).build()) {
+        try (Client client =
+                Client.builder().endpoints(endpoints).timeout(Duration.ofSeconds(30)).build()) {
             // A key prefix keeps other applications' keys safe.
             Client namespaced = client.namespace("tour/");
             out.accept("visit " + increment(namespaced, "visits"));

@@ -33,9 +33,11 @@ import java.util.regex.Pattern;
 
 /**
  * Backs up a cluster of three under load, in Jangada's format with its command line and in etcd's
- * with Debian's etcdctl, then kills it and restores it on the same addresses.
+ * with Debian's etcdctl, then kills it and restores it on the same addresses. In CI,
+ * SecureRunbooksIT restores three servers, SnapshotCommandTest covers the formats, and EtcdctlCases
+ * saves with etcdctl.
  */
-@Tag("long")
+@Tag("slow")
 final class BackupIT {
     private static final int KEYS = 100;
     private static final long BUMP = 1_000_000_000L;

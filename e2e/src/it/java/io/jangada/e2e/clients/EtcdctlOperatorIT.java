@@ -24,7 +24,8 @@ final class EtcdctlOperatorIT {
     private static final int QUOTA = 200_000;
 
     @RegisterExtension
-    static final EndToEndCluster CLUSTER = EndToEndCluster.of("--quota-backend-bytes=" + QUOTA);
+    static final EndToEndCluster CLUSTER =
+            EndToEndCluster.of("--quota-backend-bytes=" + QUOTA, "--bcrypt-cost=4");
 
     private final Etcdctl etcdctl = new Etcdctl(CLUSTER);
 

@@ -34,9 +34,9 @@ import java.util.concurrent.locks.LockSupport;
  * A forwarded proposal is applied at most once. A follower forwards transactions to the leader
  * while their connections are cut continually. Half of the cuts come just after a forward, so that
  * it arrives but its response is lost, and the follower sends it again (W20). The test fails if
- * deduplication accepts every proposal.
+ * deduplication accepts every proposal. In CI, ProposalForwardingTest covers resent proposals.
  */
-@Tag("long")
+@Tag("slow")
 final class ForwardedOnceIT {
     private static final int TRANSACTIONS = 4_000;
     private static final int CLIENTS = 64;

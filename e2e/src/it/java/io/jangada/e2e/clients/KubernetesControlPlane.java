@@ -29,6 +29,10 @@ public final class KubernetesControlPlane implements AutoCloseable {
     /** The API server takes minutes to start on a loaded machine. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
+    /** Those that the tests rely on. Each further one watches and caches its resources. */
+    private static final String CONTROLLERS =
+            "deployment,replicaset,statefulset,job,disruption,serviceaccount,namespace,garbagecollector";
+
     private final Path folder;
     private final TestCertificates certificates;
     private final int port = FreePorts.free(1).getFirst();
@@ -50,6 +54,7 @@ public final class KubernetesControlPlane implements AutoCloseable {
         run(
                 "kube-controller-manager",
                 "--kubeconfig=" + folder.resolve("config"),
+                "--controllers=" + CONTROLLERS,
                 "--leader-elect=false",
                 "--secure-port=0");
     }

@@ -35,8 +35,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** A plain gRPC client that opts in by metadata retries at other members of three processes. */
-@Tag("long")
+/**
+ * A plain gRPC client that opts in by metadata retries at other members of three processes. In CI,
+ * SessionServiceTest, SessionRetryRowTest and ExactlyOnceCases cover retries.
+ */
+@Tag("slow")
 final class SessionIT {
     private static final int SNAPSHOT_ENTRIES = 50;
     private static final LeaseGrantRequest GRANT =

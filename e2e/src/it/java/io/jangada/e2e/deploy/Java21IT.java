@@ -46,7 +46,16 @@ final class Java21IT {
 
     @Test
     void commandLineWritesAKey() {
-        String out = run(JAVA_21, "client", "--endpoints=" + CLUSTER.endpoint(0), "put", "a", "21");
+        String out =
+                run(
+                        JAVA_21,
+                        "client",
+                        "--endpoints=" + CLUSTER.endpoint(0),
+                        "--dial-timeout=1m",
+                        "--command-timeout=1m",
+                        "put",
+                        "a",
+                        "21");
 
         assertThat(out).isEqualToIgnoringNewLines("OK");
         assertThat(CLUSTER.client().get("a").orElseThrow().text()).isEqualTo("21");

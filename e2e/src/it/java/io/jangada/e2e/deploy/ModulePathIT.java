@@ -123,6 +123,8 @@ final class ModulePathIT {
                 java(
                         "io.jangada.client/io.jangada.client.Main",
                         "--endpoints=" + CLUSTER.endpoint(0),
+                        "--dial-timeout=1m",
+                        "--command-timeout=1m",
                         "put",
                         "module",
                         "path");

@@ -70,8 +70,12 @@ final class ConsistencyCheckIT {
         }
     }
 
-    /** The log is compacted, so the store has to come from a peer. */
+    /**
+     * The log is compacted, so the store has to come from a peer. In CI, CorruptAlarmTest covers
+     * the initial check.
+     */
     @Test
+    @Tag("slow")
     void initialCheckKeepsClientsAwayUntilTheStoreIsRebuilt() throws IOException {
         start("--feature-gates=InitialCorruptCheck=true", "--snapshot-bytes=" + (4 << 20));
         File oldest = LogFiles.segments(cluster.data(0)).getFirst();
@@ -88,7 +92,9 @@ final class ConsistencyCheckIT {
         assertThat(metric(0, "jangada_snapshots_restored_total")).isPositive();
     }
 
+    /** In CI, CorruptAlarmTest and ConsistencyWorkloadTest cover a dispute. */
     @Test
+    @Tag("slow")
     void membersWithoutAMajorityServeNothingUntilTheThirdDecides() throws IOException {
         start(FREQUENT_CHECKS);
         client.put("key", "value");

@@ -160,8 +160,12 @@ final class CorruptStoreIT {
         }
     }
 
-    /** Each checkpoint adds a table of keys, and RocksDB compacts them once it has four. */
+    /**
+     * Each checkpoint adds a table of keys, and RocksDB compacts them once it has four. In CI,
+     * MemberSupervisorTest and StoreSalvageTest cover an engine that stops.
+     */
     @Test
+    @Tag("slow")
     void memberSurvivesACompactionThatMeetsTheDamage() throws IOException {
         awaitCheckpoint();
         for (int round = 0; !cluster.member(VICTIM).log().contains("on the same store"); round++) {

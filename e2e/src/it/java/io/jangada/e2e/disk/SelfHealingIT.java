@@ -89,7 +89,9 @@ final class SelfHealingIT {
         }
     }
 
+    /** In CI, PeerRepairTest covers an entry without an intact copy. */
     @Test
+    @Tag("slow")
     void membersNameAnEntryThatIsDamagedEverywhereAndResumeWithOneCopy() throws IOException {
         start();
         String marker = writeMarker();
@@ -113,7 +115,9 @@ final class SelfHealingIT {
         checkMarkers();
     }
 
+    /** In CI, CorruptStoreIT and DamagedStateTest cover two damaged stores. */
     @Test
+    @Tag("slow")
     void corruptStoresOfTwoMembersAreRebuilt() throws IOException {
         assertStoresAreRebuilt(this::leaderAndFollower);
     }

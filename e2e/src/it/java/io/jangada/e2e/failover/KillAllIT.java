@@ -12,8 +12,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Kills all members at once. Any two of them then have every acknowledged write (X1). */
-@Tag("long")
+/**
+ * Kills all members at once. Any two of them then have every acknowledged write (X1). In CI,
+ * PowerCutIT stops all members at once.
+ */
+@Tag("slow")
 final class KillAllIT {
     @RegisterExtension
     static final EndToEndCluster CLUSTER =
@@ -26,7 +29,6 @@ final class KillAllIT {
 
     @ParameterizedTest
     @CsvSource({"0, 2, 1", "1, 2, 0"})
-    @Tag("slow")
     void otherPairsRecoverEveryAcknowledgedWrite(int first, int second, int third) {
         killAllAndRestart(first, second, third);
     }

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 
-import io.jangada.client.CallException;
-import io.jangada.client.Members;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.MetricsScraper;
 import io.jangada.testing.Await;
@@ -18,8 +16,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Members with different heaps and flags have the same quota, and none dies of another's. */
-@Tag("long")
+/**
+ * Members with different heaps and flags have the same quota, and none dies of another's. In CI,
+ * ClusterQuotaTest covers the lowest quota, and LargeResponseIT a store beyond the heap.
+ */
+@Tag("slow")
 final class ClusterQuotaIT {
     private static final int MIB = 1 << 20;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[MIB / 4]);
@@ -54,19 +55,9 @@ final class ClusterQuotaIT {
         CLUSTER.kill(1);
         CLUSTER.awaitLeader(0, 2);
         awaitQuota(100 * MIB, 0, 2);
-        Await.sparingly("m1 is removed", () -> tryRemove(limiting));
+        CLUSTER.removeMember(limiting);
         awaitQuota(200 * MIB, 0, 2);
         CLUSTER.client(0).put("accepted", "again");
-    }
-
-    /** The cluster refuses until its members have been connected for a while. */
-    private static boolean tryRemove(long id) {
-        try {
-            Members _ = CLUSTER.client(0).removeMember(id);
-            return true;
-        } catch (CallException refused) {
-            return false;
-        }
     }
 
     private static void restart(int member, String heap, long quotaBytes) {

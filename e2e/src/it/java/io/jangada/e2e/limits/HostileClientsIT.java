@@ -67,7 +67,7 @@ final class HostileClientsIT {
     }
 
     static void assertAliveWithoutOutOfMemory(EndToEndCluster cluster) {
-        for (int i = 0; i < EndToEndCluster.MEMBERS; i++) {
+        for (int i = 0; i < cluster.endpoints().size(); i++) {
             assertThat(cluster.member(i).isAlive()).isTrue();
             assertThat(cluster.member(i).log()).doesNotContain("OutOfMemoryError", "out of memory");
         }

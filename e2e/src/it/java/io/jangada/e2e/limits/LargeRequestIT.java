@@ -30,8 +30,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 
-/** Requests of 32 MiB in a cluster of three processes, one of which has the default limit. */
-@Tag("long")
+/**
+ * Requests of 32 MiB in a cluster of three processes, one of which has the default limit. In CI,
+ * LargeRequestTest and LargeCommandWorldTest cover commands of several entries.
+ */
+@Tag("slow")
 final class LargeRequestIT {
     private static final int MIB = 1 << 20;
     private static final ByteString KEY = ByteString.copyFromUtf8("large");
@@ -43,12 +46,12 @@ final class LargeRequestIT {
     /** The first snapshot falls between two fragments of the transaction. */
     @RegisterExtension
     static final EndToEndCluster CLUSTER =
-            EndToEndCluster.withHeap(
-                    "768m",
-                    "--election-timeout=3000",
-                    "--max-request-bytes=" + 33 * MIB,
-                    "--snapshot-bytes=" + 48 * MIB,
-                    "--snapshot-catchup-entries=0");
+            EndToEndCluster.of(
+                            "--election-timeout=3000",
+                            "--max-request-bytes=" + 33 * MIB,
+                            "--snapshot-bytes=" + 48 * MIB,
+                            "--snapshot-catchup-entries=0")
+                    .withHeap("768m");
 
     @Test
     void largeWritesThroughAFollowerSurviveRestartsAndReachALaggingMember() throws Exception {

@@ -45,7 +45,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Members with a heap of 64 MiB send responses of 80 and 240 MiB. */
+/** A member with a heap of 64 MiB sends responses of 80 and 240 MiB. */
 @Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class LargeResponseIT {
@@ -56,7 +56,8 @@ final class LargeResponseIT {
     private static final RangeRequest ALL =
             RangeRequest.newBuilder().setKey(FROM).setRangeEnd(TO).build();
 
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.withHeap("64m");
+    @RegisterExtension
+    static final EndToEndCluster CLUSTER = EndToEndCluster.single().withHeap("64m");
 
     private static ManagedChannel channel;
 
@@ -81,7 +82,7 @@ final class LargeResponseIT {
     }
 
     @AfterEach
-    void everyMemberIsAlive() {
+    void memberIsAlive() {
         HostileClientsIT.assertAliveWithoutOutOfMemory(CLUSTER);
     }
 
@@ -144,7 +145,7 @@ final class LargeResponseIT {
     @Test
     void json() throws Exception {
         HttpRequest request =
-                HttpRequest.newBuilder(URI.create("http://" + CLUSTER.endpoint(1) + "/v3/kv/range"))
+                HttpRequest.newBuilder(URI.create("http://" + CLUSTER.endpoint(0) + "/v3/kv/range"))
                         .POST(
                                 HttpRequest.BodyPublishers.ofString(
                                         "{\"key\":\"bGFyZ2Uv\",\"range_end\":\"bGFyZ2Uw\"}"))

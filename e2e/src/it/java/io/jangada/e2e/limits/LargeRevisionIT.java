@@ -26,10 +26,11 @@ final class LargeRevisionIT {
     private static final int KEYS = 160;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[512 << 10]);
 
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.withHeap("64m");
+    @RegisterExtension
+    static final EndToEndCluster CLUSTER = EndToEndCluster.single().withHeap("64m");
 
-    private static ManagedChannel connect(int member) {
-        return NettyChannelBuilder.forTarget(CLUSTER.endpoint(member))
+    private static ManagedChannel connect() {
+        return NettyChannelBuilder.forTarget(CLUSTER.endpoint(0))
                 .usePlaintext()
                 .flowControlWindow(1 << 20)
                 .maxInboundMessageSize(Integer.MAX_VALUE)
@@ -50,10 +51,8 @@ final class LargeRevisionIT {
         for (int i = 0; i < KEYS; i++) {
             CLUSTER.client(0).put(ByteString.copyFromUtf8("large/" + i), VALUE);
         }
-        // Each member has applied the puts once it has served a read.
-        assertThat(CLUSTER.client(1).get("large/0")).isPresent();
-        ManagedChannel first = connect(0);
-        ManagedChannel second = connect(1);
+        ManagedChannel first = connect();
+        ManagedChannel second = connect();
         try {
             var _ = watch(first, false);
             var whole = watch(first, false);

@@ -28,9 +28,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Ten thousand watchers on one member with a heap of 512 MiB, plus ten thousand whose clients read
- * none of their 100 GiB of events.
+ * none of their 100 GiB of events. In CI, WatchServiceTest and EveryRouteIT cover watchers that do
+ * not read.
  */
-@Tag("long")
+@Tag("slow")
 final class ManyWatchersIT {
     private static final int STREAMS = 10;
     private static final int WATCHERS = 1000;

@@ -19,7 +19,6 @@ import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -37,17 +36,12 @@ final class SmallHeapIT {
 
     private static final String VALUE = "v".repeat(9_000);
 
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
+    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of().withHeap("128m");
 
-    @BeforeAll
-    static void restartWithSmallHeaps() {
+    private static void restartAll() {
         CLUSTER.kill(0, 1, 2);
         for (int i = 0; i < EndToEndCluster.MEMBERS; i++) {
-            CLUSTER.start(
-                    i,
-                    CLUSTER.command(i, CLUSTER.data(i)).stream()
-                            .map(word -> word.equals("-Xmx512m") ? "-Xmx128m" : word)
-                            .toList());
+            CLUSTER.start(i);
         }
         for (int i = 0; i < EndToEndCluster.MEMBERS; i++) {
             CLUSTER.awaitServing(i);
@@ -77,7 +71,7 @@ final class SmallHeapIT {
                 .hasMessageContaining("the write was applied");
 
         everyMemberIsAlive();
-        restartWithSmallHeaps();
+        restartAll();
         for (int i = 0; i < EndToEndCluster.MEMBERS; i++) {
             assertThat(CLUSTER.client(i).get("written")).isPresent();
         }

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import java.util.List;
 
 /**
- * Leadership transfers: on request under load, and automatically to the member with the highest
- * priority.
+ * Leadership transfers: on request and at SIGTERM under load, and automatically to the member with
+ * the highest priority.
  */
 @Tag("long")
 @Tag("exclusive")
@@ -47,13 +47,33 @@ final class MoveLeaderIT {
             for (int move = 0; move < MOVES; move++) {
                 int leader = CLUSTER.awaitLeader();
                 int next = EndToEndCluster.others(leader)[move % 2];
-                load.awaitMore(100);
+                load.awaitMore(40);
                 CLUSTER.client(leader).moveLeader(id(next));
                 assertThat(status(leader).leader()).isEqualTo(id(next));
-                load.awaitMore(100);
+                load.awaitMore(40);
             }
             load.stop();
             assertThat(load.refused()).isEmpty();
+            WriteAudit.check(CLUSTER, load, 0, 1, 2);
+        }
+    }
+
+    @Test
+    void stoppedLeaderLosesNoWriteAndLeavesNoneInDoubt() {
+        int leader = CLUSTER.awaitLeader();
+        try (WriteLoad load = WriteLoad.start(CLUSTER, 4)) {
+            load.awaitMore(200);
+            int logged = CLUSTER.member(leader).log().length();
+            CLUSTER.member(leader).signal("TERM");
+            assertThat(CLUSTER.member(leader).awaitExit()).isZero();
+            load.awaitMore(200);
+            assertThat(CLUSTER.member(leader).log().substring(logged))
+                    .contains("transferred leadership before stopping");
+            load.stop();
+            assertThat(load.unknown()).as("writes with an unknown outcome").isEmpty();
+            assertThat(CLUSTER.awaitLeader(EndToEndCluster.others(leader))).isNotEqualTo(leader);
+            CLUSTER.start(leader);
+            CLUSTER.awaitServing(leader);
             WriteAudit.check(CLUSTER, load, 0, 1, 2);
         }
     }

@@ -21,8 +21,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** A member on a rolled-back or empty data directory is refused until it is re-admitted. */
-@Tag("long")
+/**
+ * A member on a rolled-back or empty data directory is refused until it is re-admitted. In CI,
+ * SafeDefaultsTest rolls back a real directory, DiskRollbackTest simulates each kind, and
+ * SecureRunbooksIT re-admits a server.
+ */
+@Tag("slow")
 final class RolledBackMemberIT {
     @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
 

@@ -17,9 +17,10 @@ import java.util.List;
 
 /**
  * Member processes take snapshots, truncate their logs, send a snapshot to a member that was down,
- * restart from their snapshots, and send one to a new member.
+ * restart from their snapshots, and send one to a new member. In CI, RollingUpgradeIT and
+ * TrainingTest send snapshots between servers.
  */
-@Tag("long")
+@Tag("slow")
 final class SnapshotIT {
     private static final int ENTRIES = 200;
 

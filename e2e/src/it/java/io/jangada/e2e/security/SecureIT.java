@@ -128,9 +128,10 @@ public final class SecureIT {
 
     /**
      * First both CAs are trusted, then all certificates are reissued, and then the old CA is
-     * dropped.
+     * dropped. In CI, SecureRunbooksIT replaces the CA of running members.
      */
     @Test
+    @Tag("slow")
     void rotatesCertificatesAndCaUnderLoad() throws Exception {
         AtomicBoolean stopped = new AtomicBoolean();
         AtomicInteger done = new AtomicInteger();

@@ -27,7 +27,8 @@ final class TokensIT {
     private static final SkewedClocks CLOCKS = new SkewedClocks(new MemberEnvironment.Loopback());
 
     @RegisterExtension
-    static final EndToEndCluster CLUSTER = EndToEndCluster.withUser(CLOCKS, "root", PASSWORD);
+    static final EndToEndCluster CLUSTER =
+            EndToEndCluster.withUser(CLOCKS, "root", PASSWORD, "--bcrypt-cost=4");
 
     private static final JsonClient JSON = new JsonClient(CLUSTER);
 

@@ -32,7 +32,11 @@ final class UsersIT {
     @RegisterExtension
     static final EndToEndCluster CLUSTER =
             EndToEndCluster.withUser(
-                    new MemberEnvironment.Loopback(), "root", ROOT_PASSWORD, "--log-level=debug");
+                    new MemberEnvironment.Loopback(),
+                    "root",
+                    ROOT_PASSWORD,
+                    "--log-level=debug",
+                    "--bcrypt-cost=4");
 
     private static final JsonClient JSON = new JsonClient(CLUSTER);
 

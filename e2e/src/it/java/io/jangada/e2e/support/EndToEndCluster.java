@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 
 /**
  * A JUnit extension that runs three members, or a single one, as processes, by default on loopback,
- * for the tests of one class. When a test fails, it prints the end of each member's log. Members
- * are numbered from 0.
+ * for the tests of one class and its nested classes. When a test fails, it prints the end of each
+ * member's log. Members are numbered from 0.
  */
 public final class EndToEndCluster
         implements BeforeAllCallback, AfterTestExecutionCallback, AfterAllCallback {
@@ -80,11 +80,10 @@ public final class EndToEndCluster
         return new EndToEndCluster(1, new MemberEnvironment.Loopback(), "https://", flags, clients);
     }
 
-    /** Returns a cluster whose members have this maximum heap, such as {@code 768m}. */
-    public static EndToEndCluster withHeap(String heap, String... flags) {
-        EndToEndCluster cluster = of(flags);
-        cluster.jvmOptions = List.of("-Xmx" + heap);
-        return cluster;
+    /** Gives the members this maximum heap, such as {@code 768m}. */
+    public EndToEndCluster withHeap(String heap) {
+        jvmOptions = List.of("-Xmx" + heap);
+        return this;
     }
 
     /** Returns a cluster that runs in the given environment. */
@@ -138,7 +137,9 @@ public final class EndToEndCluster
 
     @Override
     public void beforeAll(ExtensionContext tests) throws IOException {
-        startAll();
+        if (tests.getEnclosingTestClasses().isEmpty()) {
+            startAll();
+        }
     }
 
     /** Starts all members, for a test that does not use this as an extension. */
@@ -173,7 +174,9 @@ public final class EndToEndCluster
 
     @Override
     public void afterAll(ExtensionContext tests) throws IOException {
-        shutDown();
+        if (tests.getEnclosingTestClasses().isEmpty()) {
+            shutDown();
+        }
     }
 
     /** Kills all members and deletes their files. */
@@ -299,6 +302,23 @@ public final class EndToEndCluster
         List<TestProcess> programs = IntStream.of(indexes).mapToObj(this::member).toList();
         programs.forEach(TestProcess::kill);
         programs.forEach(program -> assertThat(program.awaitExit()).isEqualTo(137));
+    }
+
+    /**
+     * Repeats the request, which the cluster refuses until its members have been connected for a
+     * while.
+     */
+    public void removeMember(long id) {
+        Await.sparingly(
+                "member %x is removed".formatted(id),
+                () -> {
+                    try {
+                        var _ = client.removeMember(id);
+                        return true;
+                    } catch (CallException refused) {
+                        return String.valueOf(refused.getMessage()).contains("member not found");
+                    }
+                });
     }
 
     /** Waits until a member serves linearizable reads. */

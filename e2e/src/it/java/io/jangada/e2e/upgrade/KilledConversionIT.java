@@ -19,8 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** Kills a member while it moves its store to disk, under load. */
-@Tag("long")
+/**
+ * Kills a member while it moves its store to disk, under load. In CI, ConversionTest crashes a
+ * conversion after each step.
+ */
+@Tag("slow")
 final class KilledConversionIT {
     /** About 25 MiB, which a member needs some tenths of a second to convert. */
     private static final int VALUES = 400;

@@ -77,20 +77,9 @@ final class RollingUpgradeIT {
     }
 
     @Test
-    void newMemberImportsASnapshotOf060() throws Throwable {
-        importASnapshotOf(V0_6_0);
-    }
-
-    @Test
     @Tag("slow")
     void upgradesFrom050AndGoesBack() throws Throwable {
         upgradeAndGoBack(V0_5_0);
-    }
-
-    @Test
-    @Tag("slow")
-    void newMemberImportsASnapshotOf050() throws Throwable {
-        importASnapshotOf(V0_5_0);
     }
 
     private void upgradeAndGoBack(PreviousRelease previous) throws Throwable {
@@ -98,6 +87,7 @@ final class RollingUpgradeIT {
                 previous,
                 workload -> {
                     awaitStoresOnDisk();
+                    joinByImportAndLeave(workload);
                     mixReleases(previous, workload);
                     stop(2);
                     startNew(2);
@@ -111,23 +101,14 @@ final class RollingUpgradeIT {
     }
 
     /** Only a member with an empty log imports a snapshot, so no upgraded member does. */
-    private void importASnapshotOf(PreviousRelease previous) throws Throwable {
-        runUnderLoad(
-                previous,
-                workload -> {
-                    awaitStoresOnDisk();
-                    workload.sendOtherCommands(0);
-                    long index = status(cluster.awaitLeader()).status().raftIndex();
-                    for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
-                        awaitLogCompactedBeyond(member, index);
-                    }
-                    joinByImport();
-                });
-    }
-
-    private void joinByImport() {
+    private void joinByImportAndLeave(UpgradeWorkload workload) {
+        workload.sendOtherCommands(0);
+        long index = status(cluster.awaitLeader()).status().raftIndex();
+        for (int member = 0; member < EndToEndCluster.MEMBERS; member++) {
+            awaitLogCompactedBeyond(member, index);
+        }
         try (JoiningMember joiner = new JoiningMember("new", cluster.directory())) {
-            var _ = joiner.add(client, false);
+            long id = joiner.add(client, false).id();
             joiner.start(cluster.initialCluster());
             joiner.awaitServing();
             assertThat(joiner.log()).contains("imported the snapshot");
@@ -143,6 +124,7 @@ final class RollingUpgradeIT {
                         .isEqualTo(
                                 client.maintenance().hashKv(cluster.endpoint(0), revision).value());
             }
+            cluster.removeMember(id);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.jangada.e2e.clients;
 
+import static io.jangada.e2e.clients.ClientsIT.CLUSTER;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.client.Operation;
@@ -13,13 +15,11 @@ import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.util.List;
 
 /** The output of Debian's etcdctl against Jangada, with each call sent to the next member. */
-final class EtcdctlIT {
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
+abstract class EtcdctlCases {
 
     private final Etcdctl etcdctl = new Etcdctl(CLUSTER);
 
@@ -267,6 +267,17 @@ final class EtcdctlIT {
             awaitKeys("to/1", 0);
             etcdctl.assertPrints("to/2\nb\n", "get", "to/", "--prefix");
         }
+    }
+
+    @Test
+    void savesASnapshotThatItCanRead() {
+        long revision = CLUSTER.client(0).put("saved", "1").header().revision();
+        String file = CLUSTER.directory().resolve("etcdctl.db").toString();
+
+        assertThat(etcdctl.runAt(CLUSTER.endpoint(0), "snapshot", "save", file).out())
+                .endsWith("Snapshot saved at " + file + "\n");
+        assertThat(etcdctl.run("snapshot", "status", file, "-w", "json").out())
+                .contains("\"revision\":" + revision + ",");
     }
 
     private static void awaitKeys(String prefix, long count) {

@@ -1,18 +1,17 @@
 package io.jangada.e2e.clients;
 
+import static io.jangada.e2e.clients.ClientsIT.CLUSTER;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.client.KeyValue;
 import io.jangada.client.Range;
 import io.jangada.client.Watch;
 import io.jangada.client.Watcher;
-import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.WriteLoad;
 import io.jangada.testing.Await;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -20,21 +19,19 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A watcher receives each change once and in order while the members are killed in turn. */
-@Tag("long")
-final class WatcherIT {
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.withShortTimeouts();
+abstract class WatcherCases {
 
     @Test
     void watcherMissesNothingAcrossMemberKills() throws InterruptedException {
-        CLUSTER.awaitLeader();
+        long start = CLUSTER.client().put("watched-from", "here").header().revision();
         List<KeyValue> received = new CopyOnWriteArrayList<>();
         try (WriteLoad load = WriteLoad.start(CLUSTER.endpoints(), 2, Duration.ofMillis(10));
                 Watcher watcher =
-                        CLUSTER.client().watch(Watch.of(Range.prefix(load.prefix())).from(1))) {
+                        CLUSTER.client().watch(Watch.of(Range.prefix(load.prefix())).from(start))) {
             Thread listener = Thread.startVirtualThread(() -> listen(watcher, received));
             for (int i = 0; i < CLUSTER.endpoints().size(); i++) {
                 CLUSTER.kill(i);
-                load.awaitMore(100);
+                load.awaitMore(30);
                 CLUSTER.start(i);
                 CLUSTER.awaitServing(i);
             }

@@ -1,5 +1,7 @@
 package io.jangada.e2e.clients;
 
+import static io.jangada.e2e.clients.ClientsIT.CLUSTER;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -13,9 +15,7 @@ import io.jangada.testing.FreePorts;
 import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -25,8 +25,7 @@ import java.util.List;
 /**
  * Sends the same JSON requests with curl to Jangada and to a real etcd, and compares the responses.
  */
-@Tag("long")
-final class CurlIT {
+abstract class CurlCases {
     /** Path and body; the keys are foo and fop. Revisions count from a store without keys. */
     private static final String[][] CALLS = {
         {"kv/put", "{'key':'Zm9v','value':'YmFy'}"},
@@ -65,8 +64,6 @@ final class CurlIT {
     };
 
     private static final int EVENTS = 3;
-
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
 
     @TempDir private static Path folder;
 

@@ -1,19 +1,17 @@
 package io.jangada.e2e.clients;
 
+import static io.jangada.e2e.clients.ClientsIT.CLUSTER;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.client.Permission;
 import io.jangada.client.Range;
 import io.jangada.client.Users;
-import io.jangada.e2e.support.EndToEndCluster;
-import io.jangada.e2e.support.MemberEnvironment;
 import io.jangada.e2e.support.RootShell;
 import io.jangada.e2e.support.TestProcess.ExitResult;
 import io.jangada.testing.Await;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -25,8 +23,7 @@ import java.time.Duration;
  * Debian's Patroni stores the PostgreSQL primary in Jangada and replaces a killed primary, as it
  * does with a real etcd. It logs in as a user with access to its own keys only.
  */
-@Tag("long")
-final class PatroniIT {
+abstract class PatroniCases {
     private static final Path CONFIGURATION = Path.of("src", "it", "clients", "patroni.yml");
 
     /** The TTL in patroni.yml: how long a primary's lease outlives it. */
@@ -36,10 +33,6 @@ final class PatroniIT {
      * A leader change can extend a lease by this much. The promotion of the replica is immediate.
      */
     private static final Duration LEASE_SLACK = Duration.ofSeconds(10);
-
-    @RegisterExtension
-    static final EndToEndCluster CLUSTER =
-            EndToEndCluster.withUser(new MemberEnvironment.Loopback(), "root", "secret");
 
     /** Not under {@code target}, because the user postgres may have no access to the repository. */
     @TempDir private Path folder;

@@ -1,5 +1,7 @@
 package io.jangada.e2e.clients;
 
+import static io.jangada.e2e.clients.ClientsIT.CLUSTER;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.client.CallException;
@@ -12,9 +14,7 @@ import io.jangada.e2e.support.WriteAudit;
 import io.jangada.e2e.support.WriteLoad;
 import io.jangada.testing.Await;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,8 +30,7 @@ import java.util.function.Supplier;
  * The Java client's writes go through kill -9 of the leader: none has an unknown outcome, and each
  * has one effect and the response of that effect.
  */
-@Tag("long")
-final class ExactlyOnceClientIT {
+abstract class ExactlyOnceCases {
     private static final int WRITERS = 8;
     private static final int WRITES = 100;
 
@@ -41,8 +40,6 @@ final class ExactlyOnceClientIT {
     /** Keeps writers that are shed from taking the members' CPU. */
     private static final Duration PAUSE = Duration.ofMillis(20);
 
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
-
     private volatile boolean stopping;
 
     @Test
@@ -50,6 +47,7 @@ final class ExactlyOnceClientIT {
         for (String endpoint : CLUSTER.endpoints()) {
             Await.until("cluster version 2", () -> clusterVersion(endpoint) >= 2);
         }
+        var earlierLeases = CLUSTER.client().leases().ids();
         Client.Builder builder =
                 Client.builder().endpoints(CLUSTER.endpoints()).timeout(Await.TIMEOUT);
         try (Client client = builder.build();
@@ -83,7 +81,9 @@ final class ExactlyOnceClientIT {
                         .isEqualTo(count);
                 assertThat(leases.get(i).get()).isPositive();
             }
-            assertThat(admitted(client::leases).ids()).isEmpty();
+            assertThat(admitted(client::leases).ids()).isSubsetOf(earlierLeases);
+            CLUSTER.start(leader);
+            CLUSTER.awaitServing(leader);
         }
     }
 

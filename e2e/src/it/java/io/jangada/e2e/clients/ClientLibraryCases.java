@@ -1,5 +1,7 @@
 package io.jangada.e2e.clients;
 
+import static io.jangada.e2e.clients.ClientsIT.CLUSTER;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.e2e.support.EndToEndCluster;
@@ -9,9 +11,7 @@ import io.jangada.e2e.support.TestProcess.ExitResult;
 import io.jangada.testing.FreePorts;
 import io.jangada.testing.Tools;
 
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -22,15 +22,12 @@ import java.util.List;
  * Runs third-party etcd clients against the cluster. The programs in {@code src/it/clients} also
  * pass against a real etcd. The tests download their dependencies.
  */
-@Tag("long")
-final class OtherClientsIT {
+abstract class ClientLibraryCases {
     private static final Path CLIENTS = Path.of("src", "it", "clients").toAbsolutePath();
     private static final String SUCCESS_LINE = "all is as it should be";
 
     /** Debian's interpreter, the only one that sees Debian's Python modules. */
     private static final String PYTHON = "/usr/bin/python3";
-
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
 
     @TempDir private Path folder;
 
@@ -60,6 +57,8 @@ final class OtherClientsIT {
         fetch("sh", "-c", "command -v mvn");
         Path libraries = folder.resolve("jetcd");
         fetch(
+                "env",
+                "MAVEN_OPTS=-XX:TieredStopAtLevel=1",
                 "mvn",
                 "--batch-mode",
                 "--quiet",

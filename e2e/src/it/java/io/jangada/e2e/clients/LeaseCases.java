@@ -1,5 +1,7 @@
 package io.jangada.e2e.clients;
 
+import static io.jangada.e2e.clients.ClientsIT.CLUSTER;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.client.Client;
@@ -7,15 +9,12 @@ import io.jangada.client.KeepAlive;
 import io.jangada.client.Lease;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
-import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.testing.Await;
 import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -24,12 +23,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A lease lives for as long as its client renews it, whichever member leads, and then expires. */
-@Tag("long")
-final class LeaseIT {
+abstract class LeaseCases {
     private static final int SECONDS = 6;
     private static final Duration LONGER_THAN_THE_LEASE = Duration.ofSeconds(SECONDS + 2);
-
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
 
     @TempDir private static Path folder;
 
