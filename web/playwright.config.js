@@ -2,9 +2,10 @@ import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { defineConfig } from '@playwright/test';
 
-/** Returns the browser that JANGADA_CHROMIUM names, or else the first Chromium on the PATH. */
+/** Returns the browser that JANGADA_CHROMIUM names, or else a Chromium on the PATH. The headless shell takes half the CPU. */
 function findChromium() {
-  const onPath = (process.env.PATH ?? '').split(delimiter).map((directory) => join(directory, 'chromium'));
+  const directories = (process.env.PATH ?? '').split(delimiter);
+  const onPath = ['chromium-headless-shell', 'chromium'].flatMap((name) => directories.map((directory) => join(directory, name)));
   const path = process.env.JANGADA_CHROMIUM ?? onPath.find(existsSync);
   if (!path) throw new Error('no chromium on the PATH; install it, or set JANGADA_CHROMIUM to a Chromium or Chrome binary');
   return path;

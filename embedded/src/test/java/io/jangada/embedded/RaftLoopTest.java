@@ -8,11 +8,13 @@ import io.jangada.transport.internal.socket.ShadedPeerSockets;
 import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
+@Tag("long")
 final class RaftLoopTest extends ClusterTestBase {
     @Test
     void driverRunsOnTheRaftLoopAndItsEndFailsTheMember() throws IOException {

@@ -23,6 +23,9 @@ class FailoverTest {
     /** Returns the time without a leader, in election timeouts. */
     private static double failoverTime(long seed, int size) {
         VirtualCluster world = new VirtualCluster(seed, size, CORE);
+        world.all()
+                .forEach(
+                        member -> member.recorderStalled = true); // It would take most of the time.
         VirtualMember old = world.leader();
         world.run(ELECTION);
         long until =

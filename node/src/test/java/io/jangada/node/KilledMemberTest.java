@@ -8,6 +8,7 @@ import io.jangada.raft.Members;
 import io.jangada.raft.Output;
 import io.jangada.raft.ServerId;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /** Kills a member that runs in its own process, with real threads and files. */
+@Tag("long")
 class KilledMemberTest {
     private static final ServerId SELF = new ServerId(1);
 

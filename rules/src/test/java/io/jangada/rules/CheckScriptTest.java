@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.jangada.rules.ScriptSandbox.Run;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** The parts of {@code ./check}, and what it reports. */
+@Tag("long")
 final class CheckScriptTest extends CheckScriptTestBase {
     @Test
     void lastLineSummarisesTestCounts() throws Exception {

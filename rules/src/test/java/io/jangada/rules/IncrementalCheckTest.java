@@ -3,6 +3,7 @@ package io.jangada.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,7 @@ import java.util.regex.Pattern;
  * What {@code ./check} skips after a pass. The module server depends on node, and node on raft. A
  * test of node reads the folder docs.
  */
+@Tag("long")
 final class IncrementalCheckTest extends CheckScriptTestBase {
     private static final Pattern TESTED = Pattern.compile("(\\w+) +\\d+ test classes");
 

@@ -15,6 +15,7 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ImmediateExecutor;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import javax.net.ssl.SSLParameters;
  * By default, a handshake that either provider accepts succeeds at the first attempt. The metrics
  * port is a client port.
  */
+@Tag("long")
 final class HandshakeCompatibilityTest {
     private static final List<TlsRole> PORTS = List.of(TlsRole.CLIENT_PORT, TlsRole.PEER_PORT);
 

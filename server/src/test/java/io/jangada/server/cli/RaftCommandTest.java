@@ -11,6 +11,7 @@ import io.jangada.server.support.CommandResult;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
 
 /** {@code jangada raft} against members of the library. */
 @Timeout(180)
+@Tag("long")
 final class RaftCommandTest {
     private final String a = "127.0.0.1:" + FreePorts.free();
     private final String b = "127.0.0.1:" + FreePorts.free();

@@ -2,6 +2,7 @@ package io.jangada.server.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 @EnabledOnOs(OS.LINUX)
+@Tag("long")
 final class CompilerPriorityTest {
     private static final int NICENESS_MAX = 19;
 

@@ -6,6 +6,7 @@ import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.config.LogSettings;
 import io.netty.util.concurrent.DefaultEventExecutor;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Each case runs out of memory in a JVM of its own, which has no out-of-memory options. */
+@Tag("long")
 final class OutOfMemoryGuardTest {
     @TempDir private Path directory;
 

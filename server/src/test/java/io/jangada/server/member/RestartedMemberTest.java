@@ -31,6 +31,7 @@ import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -209,6 +210,7 @@ final class RestartedMemberTest {
     }
 
     @Test
+    @Tag("long")
     void logsAStopWhoseCheckpointTimesOut(@TempDir Path folder) throws Exception {
         CompletableFuture<String> logged = new CompletableFuture<>();
         AppenderBase<ILoggingEvent> appender =

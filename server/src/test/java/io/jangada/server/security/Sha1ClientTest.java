@@ -8,6 +8,7 @@ import io.jangada.testing.FreePorts;
 import io.jangada.testing.Tools;
 import io.jangada.testing.tls.TestCertificates;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The JDK reads its security policy only once, so the member needs a process of its own. */
+@Tag("long")
 final class Sha1ClientTest {
     @TempDir private Path folder;
 

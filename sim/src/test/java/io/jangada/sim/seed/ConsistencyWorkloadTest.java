@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.sim.load.ConsistencyCase;
 import io.jangada.sim.world.World;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.EnumSet;
 import java.util.Set;
 
 /** Tests that the consistency workload passes. The mutants A1 and up show that it can fail. */
+@Tag("long")
 final class ConsistencyWorkloadTest {
     private static final long TWENTY_SECONDS = 20_000_000_000L;
 

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.sim.world.Features;
 import io.jangada.sim.world.World;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the scene in which a cluster grows from one member to four. */
+@Tag("long")
 final class GrowingClusterSceneTest {
     @ParameterizedTest
     @ValueSource(longs = {5, 12})

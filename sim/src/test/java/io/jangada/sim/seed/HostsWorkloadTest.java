@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.sim.world.HostCase;
 import io.jangada.sim.world.World;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.stream.LongStream;
@@ -14,6 +15,7 @@ final class HostsWorkloadTest {
     private static final long TWENTY_SECONDS = 20_000_000_000L;
 
     @Test
+    @Tag("long")
     void groupsSurvivePowerCutsAndFallSilentTheSameWayTwice() {
         Scene scene =
                 LongStream.iterate(1, seed -> seed + 1)

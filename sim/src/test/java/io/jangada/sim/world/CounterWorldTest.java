@@ -14,6 +14,7 @@ import io.jangada.sim.seed.Draw;
 import io.jangada.sim.seed.Family;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
@@ -143,6 +144,7 @@ final class CounterWorldTest {
     }
 
     @Test
+    @Tag("long")
     void counterKeepsEveryAcknowledgedAddition() {
         assertThat(firstViolation(Family.SWARM, Adding::new)).isNull();
     }
@@ -169,6 +171,7 @@ final class CounterWorldTest {
     }
 
     @Test
+    @Tag("long")
     void counterKeepsEveryAdditionWithLingeringProposals() {
         assertThat(firstViolation(Family.SWARM, Lingering::new)).isNull();
     }

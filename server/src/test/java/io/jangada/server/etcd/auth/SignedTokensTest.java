@@ -208,7 +208,7 @@ final class SignedTokensTest {
 
     @Test
     void reportsInvalidOptions() throws Exception {
-        flag("RS256");
+        flag("ES256");
         String publicKey = folder.resolve("open.pem").toString();
         assertInvalid("x", "\"x\" is not one of simple, jwt");
         assertInvalid("jwt,a", "\"a\" is not of the form name=value");

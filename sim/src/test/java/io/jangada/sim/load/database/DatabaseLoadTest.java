@@ -7,6 +7,7 @@ import io.jangada.sim.seed.Family;
 import io.jangada.sim.seed.WorkloadKind;
 import io.jangada.sim.world.World;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -18,6 +19,7 @@ import java.util.List;
  * Tests that the database workload passes and reaches all its cases. The mutants D1 and up show
  * that its checks can fail.
  */
+@Tag("long")
 final class DatabaseLoadTest {
     private static final long TWENTY_SECONDS = 20_000_000_000L;
 
