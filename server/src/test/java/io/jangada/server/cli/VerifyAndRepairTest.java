@@ -460,7 +460,9 @@ final class VerifyAndRepairTest {
         CommandResult verify = CommandResult.run("verify", data.toString());
         assertThat(verify.exit()).isEqualTo(1);
         assertThat(verify.out())
-                .contains("what to do: run \"jangada member remove\", then add the member again");
+                .contains(
+                        "what to do: run \"jangada member remove\", then add the member again",
+                        "Recover from a lost quorum");
         CommandResult result = CommandResult.run("repair", "--yes", data.toString());
         assertThat(result.exit()).isEqualTo(2);
         assertThat(result.err())
