@@ -36,6 +36,10 @@ public final class RecordOutput {
         return putByte((int) rest);
     }
 
+    static int varintBytes(int value) {
+        return Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(value | 1), 7);
+    }
+
     /** Writes a varint that is short for small numbers of either sign. */
     public RecordOutput putZigZag(long value) {
         return putVarint((value << 1) ^ (value >> 63));

@@ -126,7 +126,8 @@ public final class Records {
 
     /** The key of the version that the one with this revision and id replaced. */
     public static byte[] historyKey(Key key, long revision, long id) {
-        return new RecordOutput(2 + key.size() + 2 * Long.BYTES)
+        return new RecordOutput(
+                        1 + RecordOutput.varintBytes(key.size()) + key.size() + 2 * Long.BYTES)
                 .putByte(HISTORY)
                 .putVarint(key.size())
                 .putBytes(ApiAccess.get().bytes(key))
