@@ -331,7 +331,9 @@ public final class MemoryAccount {
             return true;
         }
         long growth = bytes - reservation.bytes;
-        if (bytes > SMALL_BYTES_MAX || usedHeadroomBytes + growth > level) {
+        // A few dozen backlogs would otherwise leave no room for any call.
+        long limit = bytes > SMALL_BYTES_MAX / 4 ? Math.min(level, headroomBytes() / 8 * 5) : level;
+        if (bytes > SMALL_BYTES_MAX || usedHeadroomBytes + growth > limit) {
             return false;
         }
         move(reservation, bytes);

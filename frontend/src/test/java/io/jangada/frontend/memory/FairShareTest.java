@@ -58,6 +58,23 @@ final class FairShareTest {
     }
 
     @Test
+    void backlogsOfEstablishedConnectionsLeaveRoomForACall() {
+        admitUntilRefused(() -> client).forEach(CallMemory::close);
+        // These calls with their backlogs are as large as the headroom.
+        for (long used = 0; used < account.headroomBytes(); used += MemoryAccount.SMALL_BYTES_MAX) {
+            ClientMemory other = account.newClient();
+            other.share.beginCall();
+            other.share.endCall(/* admitted= */ true);
+            CallMemory upload = newCall(other);
+            assertThat(upload.tryAdmit()).isTrue();
+            boolean _ =
+                    upload.tryReserveBacklog(MemoryAccount.SMALL_BYTES_MAX - CallMemory.CALL_BYTES);
+        }
+
+        assertThat(newCall(client).tryAdmit()).isTrue();
+    }
+
+    @Test
     void establishedConnectionGetsASmallCallDuringAFloodOfNewOnes() {
         admitUntilRefused(() -> client).forEach(CallMemory::close);
         var _ = admitUntilRefused(account::newClient);
