@@ -33,6 +33,7 @@ final class RocksDbOptions implements AutoCloseable {
 
     private static final long KEY_FILE_BYTES = 16L << 20;
 
+    private static final long SMALL_ENGINE_BYTES = 48L << 20;
     private static final int OPEN_FILES_MAX = 256;
     private static final long WRITE_BUFFER_BYTES_MAX = 128L << 20;
 
@@ -47,7 +48,7 @@ final class RocksDbOptions implements AutoCloseable {
     private final DBOptions creating;
 
     RocksDbOptions(long memoryBytes) {
-        Cache cache = own(new LRUCache(memoryBytes, 2, false, 0.5));
+        Cache cache = own(newCache(memoryBytes));
         long writeBufferBytes = writeBufferBytes(memoryBytes);
         WriteBufferManager buffers = own(new WriteBufferManager(writeBufferBytes, cache));
         existing = database(buffers);
@@ -63,6 +64,17 @@ final class RocksDbOptions implements AutoCloseable {
                             family(table, cache, writeBufferBytes)
                                     .setDisableAutoCompactions(true)));
         }
+    }
+
+    /**
+     * A compaction holds many copies of a long key outside the cache, however small the engine is.
+     * A small engine leaves half of its memory for those. Its shards keep their size, so that the
+     * index of such keys still fits into one.
+     */
+    private static Cache newCache(long memoryBytes) {
+        return memoryBytes < SMALL_ENGINE_BYTES
+                ? new LRUCache(memoryBytes / 2, 1, false, 0.5)
+                : new LRUCache(memoryBytes, 2, false, 0.5);
     }
 
     /** The most that one flush writes. */

@@ -32,8 +32,12 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class HttpServer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HttpServer.class.getName());
 
-    /** The number of threads for work that is too long for an event loop, such as range scans. */
-    private static final int BLOCKING_THREADS = 4;
+    /**
+     * The number of threads for work that is too long for an event loop, such as range scans. A
+     * scan holds several copies of a long key outside the account, so a small heap has fewer.
+     */
+    private static final int BLOCKING_THREADS =
+            Math.clamp(Runtime.getRuntime().maxMemory() / (32 << 20), 2, 4);
 
     /** The sockets beyond the connection limit that may wait for their refusal or eviction. */
     private static final long CLOSING_SOCKETS_MAX = 8;
