@@ -34,7 +34,8 @@ public final class HttpServer implements AutoCloseable {
 
     /**
      * The number of threads for work that is too long for an event loop, such as range scans. A
-     * scan holds several copies of a long key outside the account, so a small heap has fewer.
+     * scan holds several copies of a long key outside the account, so small heaps get fewer
+     * threads.
      */
     private static final int BLOCKING_THREADS =
             Math.clamp(Runtime.getRuntime().maxMemory() / (32 << 20), 2, 4);

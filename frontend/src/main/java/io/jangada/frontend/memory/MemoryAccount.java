@@ -331,7 +331,7 @@ public final class MemoryAccount {
             return true;
         }
         long growth = bytes - reservation.bytes;
-        // A few dozen backlogs would otherwise leave no room for any call.
+        // Large backlogs get only part of the headroom, so that the rest still admits calls.
         long limit = bytes > SMALL_BYTES_MAX / 4 ? Math.min(level, headroomBytes() / 8 * 5) : level;
         if (bytes > SMALL_BYTES_MAX || usedHeadroomBytes + growth > limit) {
             return false;
