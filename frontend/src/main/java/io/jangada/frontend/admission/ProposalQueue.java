@@ -23,9 +23,6 @@ public final class ProposalQueue {
     /** The queue's length, of which a call gets its {@link CallMemory#shareOf share}. */
     static final int WAITERS_MAX = 64;
 
-    /** A node that has room can still refuse: another thread was faster, or the leader is busy. */
-    static final int ATTEMPTS_MAX = 8;
-
     /** Each new write also advances the queue, so no write overtakes it between two polls. */
     static final long POLL_MILLIS = 20;
 
@@ -67,10 +64,11 @@ public final class ProposalQueue {
 
     private void advance() {
         while (hasWaiters && !nodeBusy.getAsBoolean()) {
-            Write<?> next = takeFirst();
-            if (next != null) {
-                next.resume();
+            Write<?> next = takeFirstDue();
+            if (next == null) {
+                return;
             }
+            next.resume();
         }
     }
 
@@ -82,9 +80,16 @@ public final class ProposalQueue {
         return waiters.add(write);
     }
 
-    private synchronized @Nullable Write<?> takeFirst() {
-        hasWaiters = waiters.size() > 1;
-        return waiters.poll();
+    private synchronized @Nullable Write<?> takeFirstDue() {
+        long nowNanos = nanoClock.getAsLong();
+        Write<?> first =
+                waiters.stream()
+                        .filter(write -> nowNanos - write.dueNanos >= 0)
+                        .findFirst()
+                        .orElse(null);
+        waiters.remove(first);
+        hasWaiters = !waiters.isEmpty();
+        return first;
     }
 
     private synchronized boolean remove(Write<?> write) {
@@ -103,7 +108,8 @@ public final class ProposalQueue {
         private final T busy;
         private final Consumer<T> onOutcome;
         private final long startNanos = nanoClock.getAsLong();
-        private int attempts;
+        private long dueNanos = startNanos;
+        private long pauseNanos;
 
         Write(
                 CallMemory call,
@@ -119,12 +125,21 @@ public final class ProposalQueue {
         }
 
         void attempt() {
-            attempts++;
             propose.accept(outcome -> {
-                if (!busy.equals(outcome) || attempts == ATTEMPTS_MAX || !tryWait()) {
+                if (!busy.equals(outcome) || !tryWaitAgain()) {
                     onOutcome.accept(outcome);
                 }
             });
+        }
+
+        /**
+         * A node that has room can still refuse: another thread was faster, the write is too large
+         * for that room, or the leader is busy. The pauses between such attempts double.
+         */
+        private boolean tryWaitAgain() {
+            dueNanos = nanoClock.getAsLong() + pauseNanos;
+            pauseNanos = Math.max(2 * pauseNanos, TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+            return tryWait();
         }
 
         boolean tryWait() {

@@ -114,13 +114,33 @@ final class ProposalQueueTest {
     }
 
     @Test
-    void repeatsARefusedAttemptALimitedNumberOfTimes() {
-        room = 2;
-        leaderRefusals = 2 * ProposalQueue.ATTEMPTS_MAX - 1;
-        for (String expected : List.of(BUSY, APPLIED)) {
-            List<String> outcomes = write(lastOfCalls(1));
+    void spreadsAFewRefusedAttemptsOverTheWholeWait() {
+        room = 1;
+        leaderRefusals = 1000;
+        List<String> outcomes = write(lastOfCalls(1));
+        while (nowNanos < ProposalQueue.WAIT_NANOS_MAX) {
+            assertThat(outcomes).isEmpty();
+            nowNanos += TimeUnit.MILLISECONDS.toNanos(ProposalQueue.POLL_MILLIS);
             poll();
-            assertThat(outcomes).containsExactly(expected);
         }
+        assertThat(outcomes).containsExactly(BUSY);
+        assertThat(1000 - leaderRefusals).isEqualTo(9);
+    }
+
+    @Test
+    void writeThatPausesDelaysNoOther() {
+        room = 1;
+        leaderRefusals = 2;
+        List<String> pausing = write(lastOfCalls(1));
+        poll();
+        room = 0;
+        List<String> next = write(lastOfCalls(1));
+        room = 2;
+        poll();
+        assertThat(next).containsExactly(APPLIED);
+        assertThat(pausing).isEmpty();
+        nowNanos += TimeUnit.MILLISECONDS.toNanos(ProposalQueue.POLL_MILLIS);
+        poll();
+        assertThat(pausing).containsExactly(APPLIED);
     }
 }
