@@ -37,10 +37,19 @@ public final class HeapSizing {
         options.add("-Xms" + MemoryBudget.heapShare(budgetBytes) / MIB + "m");
         options.add("-Xmx" + heapBytes / MIB + "m");
         options.add("-D" + HEAP_PROPERTY + "=" + heapBytes);
-        if (budgetBytes < 320 * MIB) { // It has no room for C2's profiles, arenas and code.
+        if (isSmall(budgetBytes)) {
             options.add("-XX:TieredStopAtLevel=1");
+            options.add("-XX:C1MaxInlineSize=10");
         }
         return options;
+    }
+
+    /**
+     * A small budget has no room for C2, for much inlined code, or for the AOT cache, all of which
+     * is resident whether its classes are used or not.
+     */
+    static boolean isSmall(long budgetBytes) {
+        return budgetBytes < 320 * MIB;
     }
 
     /** Returns the container's limit, or else the host's memory. */

@@ -86,6 +86,11 @@ public final class JvmRestart {
                 List<String> options = words.subList(i - 2, i + 1);
                 options.clear();
                 options.addAll(HeapSizing.options(budgetBytes, heapBytes));
+                // Only beside a cache, because the JVM rejects this option beside a user's -Xshare.
+                if (HeapSizing.isSmall(budgetBytes)
+                        && command.stream().anyMatch(word -> word.startsWith("-XX:AOTCache="))) {
+                    options.add("-XX:AOTMode=off");
+                }
                 if (!command.contains(CONCURRENT_GC)) {
                     options.add(CONCURRENT_GC);
                 }

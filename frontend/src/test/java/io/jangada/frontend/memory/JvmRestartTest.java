@@ -48,6 +48,18 @@ class JvmRestartTest {
         }
     }
 
+    @Test
+    void smallBudgetTurnsAnAotCacheOff() throws IOException {
+        List<String> command = new ArrayList<>(HeapSizing.options(512L << 20, 200L << 20));
+        assertThat(JvmRestart.replaceHeap(command, BUDGET_BYTES, FIRST_HEAP_BYTES))
+                .doesNotContain("-XX:AOTMode=off");
+        command.addFirst("-XX:AOTCache=server.aot");
+        assertThat(JvmRestart.replaceHeap(command, BUDGET_BYTES, FIRST_HEAP_BYTES))
+                .contains("-XX:AOTMode=off");
+        assertThat(JvmRestart.replaceHeap(command, 320L << 20, SECOND_HEAP_BYTES))
+                .doesNotContain("-XX:AOTMode=off");
+    }
+
     /** Restarts while a thread keeps opening a file, and then counts that file's descriptors. */
     @SuppressWarnings("SystemOut")
     static final class Restarting {

@@ -18,7 +18,7 @@ final class LauncherHeapTest {
     private static final String SCRIPT =
             """
             source ../jangada
-            limit=$1
+            limit=$1 flags=(-XX:AOTCache=server.aot)
             find_memory_limit() { limit_mib=$limit; }
             add_memory_flags "$0"
             printf '%s\\n' "${flags[@]}"
@@ -30,6 +30,8 @@ final class LauncherHeapTest {
         long limit = limitMib << 20;
         assertThat(options("server", limitMib))
                 .containsAll(HeapSizing.options(limit, MemoryBudget.heapShare(limit)));
+        assertThat(options("server", limitMib).contains("-XX:AOTMode=off"))
+                .isEqualTo(limitMib < 320);
         long tool = LegacyHeap.bytes(MemoryBudget.BYTES_MIN, limit, true);
         assertThat(options("verify", limitMib)).contains("-Xmx" + (tool >> 20) + "m");
     }
