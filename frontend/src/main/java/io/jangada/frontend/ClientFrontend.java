@@ -1,5 +1,6 @@
 package io.jangada.frontend;
 
+import io.jangada.frontend.http.BlockingExecutor;
 import io.jangada.frontend.http.ConnectionTable;
 import io.jangada.frontend.http.HttpHandler;
 import io.jangada.frontend.http.HttpServer;
@@ -25,6 +26,7 @@ public final class ClientFrontend implements AutoCloseable {
     private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(2);
 
     private final ConnectionTable connections;
+    private final BlockingExecutor blockingExecutor = new BlockingExecutor();
     private final @Nullable Tls tls;
     private final RefusalListener refusals;
     private final List<HttpServer> servers = new ArrayList<>();
@@ -41,10 +43,16 @@ public final class ClientFrontend implements AutoCloseable {
         this.refusals = refusals;
     }
 
+    /** Returns the threads that all servers share. */
+    public BlockingExecutor blockingExecutor() {
+        return blockingExecutor;
+    }
+
     /** Starts one more server. If a port cannot be bound, {@link #close} releases the others. */
     public void serve(List<Listener> listeners, HttpServer.Settings settings, HttpHandler handler)
             throws IOException {
-        HttpServer server = new HttpServer(settings, connections, handler, refusals);
+        HttpServer server =
+                new HttpServer(settings, connections, handler, refusals, blockingExecutor);
         servers.add(server);
         for (HttpServer.Port port : ports(listeners)) {
             server.listen(port);

@@ -148,6 +148,8 @@ public final class Image implements AutoCloseable {
      */
     public @Nullable KeyValue next() {
         while (!versions.hasNext()) {
+            versions =
+                    Collections.emptyIterator(); // It holds copies of its key, which may be long.
             if (!histories.hasNext()) {
                 return null;
             }

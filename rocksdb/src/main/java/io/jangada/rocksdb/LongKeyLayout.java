@@ -43,6 +43,7 @@ final class LongKeyLayout {
                     + "index_shortening=kShortenSeparatorsAndSuccessor}";
 
     private final NativeDatabase database;
+    private final ReadLimiter readLimiter;
     private final long memoryBytes;
     private long unflushedBytes;
     private int longestKeyBytes;
@@ -50,18 +51,39 @@ final class LongKeyLayout {
     /** The length for which the layout was chosen, or 0 for the usual layout. */
     private int layoutKeyBytes;
 
-    LongKeyLayout(NativeDatabase database, long memoryBytes) {
+    LongKeyLayout(NativeDatabase database, ReadLimiter readLimiter, long memoryBytes) {
+        this.readLimiter = readLimiter;
         this.database = database;
         this.memoryBytes = memoryBytes;
     }
 
     void beforeWrite(WriteBatch batch) {
         for (WriteBatch.Write write : batch.writes()) {
-            if (write.key().length > LongKeyLimit.SHORT_KEY_BYTES_MAX
-                    && write.table() == Table.KEYS) {
+            if (hasLongKey(write)) {
                 addUnflushed(write.key().length);
             }
         }
+    }
+
+    /**
+     * Deletes two absent keys around all others before a batch with an oversized key. Their
+     * tombstones become the bounds of the flushed file, of which RocksDB makes many copies. The
+     * writer calls this, and has acquired the database.
+     */
+    void shortenFileBounds(WriteBatch batch) throws RocksDBException {
+        if (!readLimiter.isSerial()
+                || batch.writes().stream().noneMatch(LongKeyLayout::hasLongKey)) {
+            return;
+        }
+        for (byte[] bound : new byte[][] {{}, {(byte) 0xff}}) {
+            if (database.db.get(database.family(Table.KEYS), database.reading, bound) == null) {
+                database.db.delete(database.family(Table.KEYS), database.writing, bound);
+            }
+        }
+    }
+
+    private static boolean hasLongKey(WriteBatch.Write write) {
+        return write.table() == Table.KEYS && write.key().length > LongKeyLimit.SHORT_KEY_BYTES_MAX;
     }
 
     private synchronized void addUnflushed(int keyBytes) {
@@ -75,6 +97,7 @@ final class LongKeyLayout {
 
     /** Takes note of long keys that take {@code bytes} of memory, and of the longest one. */
     synchronized void onLongKeys(long bytes, int keyBytes) {
+        readLimiter.observeKey(keyBytes);
         longestKeyBytes = Math.max(longestKeyBytes, keyBytes);
         boolean outdated =
                 layoutKeyBytes == 0

@@ -50,6 +50,7 @@ final class RocksDbEngine implements StorageEngine {
     private final LongKeyLayout keyLayout;
     private final SmallFileMerger merger;
     private final BatchEncoder batches;
+    private final ReadLimiter readLimiter;
     private final RocksDbReader reader;
     private final RocksDbReader cachedReader;
     private final AtomicReference<@Nullable EngineException> failure = new AtomicReference<>();
@@ -76,14 +77,16 @@ final class RocksDbEngine implements StorageEngine {
             NativeDatabase database, RocksDbDirectory owner, DiskSpace space, DamageRecord damage) {
         this.space = space;
         this.damage = damage;
-        this.keyLayout = new LongKeyLayout(database, owner.memoryBytes());
+        this.readLimiter = new ReadLimiter(owner.memoryBytes());
+        this.keyLayout = new LongKeyLayout(database, readLimiter, owner.memoryBytes());
         this.longKeys = new LongKeyLimit(database, keyLayout, owner.memoryBytes());
         this.merger = new SmallFileMerger(database, space);
         this.batches = new BatchEncoder(database);
         this.database = database;
         this.owner = owner;
-        this.reader = new RocksDbReader(database, database.reading, this::record);
-        this.cachedReader = new RocksDbReader(database, database.readingCached, this::record);
+        this.reader = new RocksDbReader(database, readLimiter, /* mayWait= */ true, this::record);
+        this.cachedReader =
+                new RocksDbReader(database, readLimiter, /* mayWait= */ false, this::record);
     }
 
     /** Starts to look for errors of RocksDB's own threads, which only a write reports. */
@@ -182,6 +185,7 @@ final class RocksDbEngine implements StorageEngine {
             space.measure();
         }
         callWhenSpaceIsFree(() -> {
+            keyLayout.shortenFileBounds(batch);
             try (var converted = batches.encode(batch)) {
                 database.db.write(database.writing, converted);
             }
@@ -429,6 +433,11 @@ final class RocksDbEngine implements StorageEngine {
     @Override
     public boolean isWaitingForSpace() {
         return diskFull;
+    }
+
+    @Override
+    public boolean hasOversizedKeys() {
+        return readLimiter.isSerial();
     }
 
     @Override

@@ -21,7 +21,8 @@ import java.util.function.Function;
 /** The reads of an engine, either from anywhere or only from memory. */
 record RocksDbReader(
         NativeDatabase database,
-        ReadOptions options,
+        ReadLimiter limiter,
+        boolean mayWait,
         Function<RocksDBException, EngineException> onError)
         implements EngineReader {
 
@@ -40,13 +41,13 @@ record RocksDbReader(
 
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
-        database.acquire();
+        begin();
         try {
-            return database.db.get(database.family(table), options, key);
+            return database.db.get(database.family(table), options(), key);
         } catch (RocksDBException error) {
             throw translate(error);
         } finally {
-            database.release();
+            end();
         }
     }
 
@@ -71,34 +72,34 @@ record RocksDbReader(
     }
 
     private List<byte[]> multiGet(Table table, List<byte[]> keys) {
-        database.acquire();
+        begin();
         try {
             return database.db.multiGetAsList(
-                    options, Collections.nCopies(keys.size(), database.family(table)), keys);
+                    options(), Collections.nCopies(keys.size(), database.family(table)), keys);
         } catch (RocksDBException error) {
             throw translate(error);
         } finally {
-            database.release();
+            end();
         }
     }
 
     @Override
     public void scan(Table table, byte[] from, byte @Nullable [] to, Visitor visitor) {
-        database.acquire();
+        begin();
         try {
             if (to == null) {
-                scan(table, from, options, visitor);
+                scan(table, from, options(), visitor);
             } else if (Arrays.compareUnsigned(from, to) < 0) {
                 // The bound keeps the iterator from walking over deleted records after the range.
                 try (Slice end = new Slice(to);
-                        ReadOptions bounded = new ReadOptions(options)) {
+                        ReadOptions bounded = new ReadOptions(options())) {
                     scan(table, from, bounded.setIterateUpperBound(end), visitor);
                 }
             }
         } catch (RocksDBException error) {
             throw translate(error);
         } finally {
-            database.release();
+            end();
         }
     }
 
@@ -108,6 +109,7 @@ record RocksDbReader(
             byte[] scratch = new byte[SCRATCH_BYTES];
             for (records.seek(from); records.isValid(); records.next()) {
                 int size = records.key(scratch);
+                limiter.observeKey(size);
                 byte[] key = size <= SCRATCH_BYTES ? Arrays.copyOf(scratch, size) : records.key();
                 size = records.value(scratch);
                 byte[] value =
@@ -126,8 +128,8 @@ record RocksDbReader(
     @Override
     public List<byte @Nullable []> firstOfEach(Table table, List<byte[]> from, List<byte[]> to) {
         List<byte @Nullable []> values = new ArrayList<>(from.size());
-        database.acquire();
-        try (ReadOptions limited = new ReadOptions(options);
+        begin();
+        try (ReadOptions limited = new ReadOptions(options());
                 RocksIterator records =
                         database.db.newIterator(
                                 database.family(table),
@@ -148,8 +150,27 @@ record RocksDbReader(
             }
             return values;
         } finally {
-            database.release();
+            end();
         }
+    }
+
+    private ReadOptions options() {
+        return mayWait ? database.reading : database.readingCached;
+    }
+
+    private void begin() {
+        limiter.enter(mayWait);
+        try {
+            database.acquire();
+        } catch (RuntimeException closed) {
+            limiter.exit();
+            throw closed;
+        }
+    }
+
+    private void end() {
+        database.release();
+        limiter.exit();
     }
 
     private RuntimeException translate(RocksDBException error) {

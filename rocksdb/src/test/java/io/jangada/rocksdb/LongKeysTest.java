@@ -1,7 +1,9 @@
 package io.jangada.rocksdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.kv.engine.NotCachedException;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
 import io.jangada.testing.Await;
@@ -15,6 +17,7 @@ import org.rocksdb.RocksDBException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 class LongKeysTest {
     private RocksDbDirectory directory;
@@ -51,11 +54,55 @@ class LongKeysTest {
     @Test
     void mergesFilesWhoseBoundsWouldUseUpTheMemory() {
         for (int i = 10; i < 30; i++) {
-            Records.put(engine, "k".repeat(1 << 20) + i, "v");
+            Records.put(engine, "k".repeat(440_000) + i, "v");
             engine.flush().join();
-            Await.until("the files are merged", () -> engine.tableFiles().size() <= 3);
+            Await.until("the files are merged", () -> engine.tableFiles().size() <= 6);
             assertThat(engine.keyBytesMax()).isEqualTo(Integer.MAX_VALUE);
         }
+    }
+
+    @Test
+    void flushedFileOfAnOversizedKeyHasShortBoundsThatDeleteNothing() throws RocksDBException {
+        Records.put(engine, "", "kept");
+        Records.put(engine, "k".repeat(1 << 20), "v");
+        engine.flush().join();
+
+        assertThat(TableVerifier.properties(engine.tableFiles().getFirst()).getNumDeletions())
+                .isOne();
+        assertThat(Records.contents(engine)).hasSize(2).contains("KEYS =kept");
+    }
+
+    @Test
+    void readsTakeTurnsOnceAKeyIsOversized() {
+        Records.put(engine, "k".repeat(400_000), "v");
+        assertThat(engine.hasOversizedKeys()).isFalse();
+        readDuringAScan();
+
+        Records.put(engine, "k".repeat(500_000), "v");
+        assertThat(engine.hasOversizedKeys()).isTrue();
+        assertThatThrownBy(this::readDuringAScan).hasCauseInstanceOf(NotCachedException.class);
+        readOnAnotherThread();
+    }
+
+    private void readDuringAScan() {
+        engine.scan(
+                Table.KEYS,
+                new byte[0],
+                null,
+                (key, _) -> {
+                    assertThat(engine.get(Table.KEYS, key)).isNotNull();
+                    readOnAnotherThread();
+                    return false;
+                });
+    }
+
+    private void readOnAnotherThread() {
+        assertThat(
+                        CompletableFuture.supplyAsync(
+                                        () -> engine.cached().get(Table.VALUES, new byte[1]),
+                                        task -> new Thread(task).start())
+                                .join())
+                .isNull();
     }
 
     /** Only all of a pair's common prefix separates it, and no other pair shares that. */

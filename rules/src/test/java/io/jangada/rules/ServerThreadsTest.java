@@ -14,7 +14,7 @@ final class ServerThreadsTest {
         List<String> starters =
                 List.of(
                         // Pools that serve calls.
-                        "frontend.http.HttpServer",
+                        "frontend.http.BlockingExecutor",
                         "server.etcd.auth.PasswordHasher",
                         "server.etcd.rpc.StoreReaders",
                         "server.etcd.watch.WatchDispatcher",

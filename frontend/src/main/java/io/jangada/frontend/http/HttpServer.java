@@ -23,8 +23,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -32,18 +30,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class HttpServer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(HttpServer.class.getName());
 
-    /**
-     * The number of threads for work that is too long for an event loop, such as range scans. A
-     * scan holds several copies of a long key outside the account, so small heaps get fewer
-     * threads.
-     */
-    private static final int BLOCKING_THREADS =
-            Math.clamp(Runtime.getRuntime().maxMemory() / (32 << 20), 2, 4);
-
     /** The sockets beyond the connection limit that may wait for their refusal or eviction. */
     private static final long CLOSING_SOCKETS_MAX = 8;
 
-    private static final long BLOCKING_THREAD_IDLE_SECONDS = 60;
     private static final long LIMIT_WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
@@ -82,7 +71,7 @@ public final class HttpServer implements AutoCloseable {
     private final ConnectionTable table;
     private final HttpHandler handler;
     final RefusalListener refusals;
-    private final Executor blockingExecutor = newBlockingExecutor();
+    private final Executor blockingExecutor;
     private final List<Channel> listeners = new CopyOnWriteArrayList<>();
     private final List<InetSocketAddress> addresses = new CopyOnWriteArrayList<>();
     private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
@@ -94,14 +83,16 @@ public final class HttpServer implements AutoCloseable {
     final Http2Settings compactHttp2Settings;
 
     public HttpServer(Settings settings, ConnectionTable table, HttpHandler handler) {
-        this(settings, table, handler, RefusalListener.NONE);
+        this(settings, table, handler, RefusalListener.NONE, new BlockingExecutor());
     }
 
     public HttpServer(
             Settings settings,
             ConnectionTable table,
             HttpHandler handler,
-            RefusalListener refusals) {
+            RefusalListener refusals,
+            Executor blockingExecutor) {
+        this.blockingExecutor = blockingExecutor;
         this.refusals = refusals;
         this.table = table;
         this.settings = settings;
@@ -110,24 +101,6 @@ public final class HttpServer implements AutoCloseable {
         this.http2Settings = Http2Handler.newSettings(settings.streamsMax());
         this.compactHttp2Settings =
                 Http2Handler.newSettings(settings.streamsMax()).headerTableSize(0);
-    }
-
-    /** Its idle threads end by themselves, so it needs no shutdown and never rejects a task. */
-    private static Executor newBlockingExecutor() {
-        ThreadPoolExecutor pool =
-                new ThreadPoolExecutor(
-                        BLOCKING_THREADS,
-                        BLOCKING_THREADS,
-                        BLOCKING_THREAD_IDLE_SECONDS,
-                        TimeUnit.SECONDS,
-                        new LinkedBlockingQueue<>(),
-                        Thread.ofPlatform()
-                                .name("jangada-scan-", 0)
-                                .daemon()
-                                .uncaughtExceptionHandler((_, fault) -> HttpExchange.log(fault))
-                                .factory());
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
     }
 
     /** Binds {@code port} and starts to accept connections on it. */

@@ -78,6 +78,15 @@ public interface StorageEngine extends EngineReader, AutoCloseable {
         return Integer.MAX_VALUE;
     }
 
+    /**
+     * Whether the engine has met a key so long that its memory suffices for only one read at a
+     * time. A walk over the store holds several copies of such a key, so the owner should run one
+     * walk at a time too. Cheap, and never throws.
+     */
+    default boolean hasOversizedKeys() {
+        return false;
+    }
+
     /** The approximate size of the engine's files, in bytes. Never throws. */
     long diskBytes();
 

@@ -78,6 +78,9 @@ final class ClientRoutes {
         ClientFrontend frontend =
                 new ClientFrontend(
                         services.executor().memory(), config.security().clients(), refusals);
+        frontend.blockingExecutor()
+                .runSeriallyWhile(
+                        () -> services.executor().replica().activeStore().hasOversizedKeys());
         try {
             serve(
                     frontend,

@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -62,13 +63,16 @@ final class BackupSender {
      * @param chunksPerIntervalMin the fewest chunks that a client must read per interval
      */
     record BackupLimits(
-            int backupsMax,
+            IntSupplier backupsMax,
             Duration stallCheckInterval,
             int chunksPerIntervalMin,
             Supplier<BackupPolicy> policy) {
-        /** Two backups, each read at a MiB a minute or more. */
-        static BackupLimits standard(Supplier<BackupPolicy> policy) {
-            return new BackupLimits(2, Duration.ofSeconds(60), 32, policy);
+        /**
+         * Two backups, or one of a store with oversized keys, each read at a MiB a minute or more.
+         */
+        static BackupLimits standard(Supplier<BackupPolicy> policy, BooleanSupplier oversizedKeys) {
+            return new BackupLimits(
+                    () -> oversizedKeys.getAsBoolean() ? 1 : 2, Duration.ofSeconds(60), 32, policy);
         }
     }
 
@@ -91,7 +95,7 @@ final class BackupSender {
      * executor.
      */
     void send(BackupFormat format, ServerCallStreamObserver<SnapshotResponse> out) {
-        if (inProgress.incrementAndGet() > limits.backupsMax) {
+        if (inProgress.incrementAndGet() > limits.backupsMax.getAsInt()) {
             inProgress.decrementAndGet();
             out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
             return;

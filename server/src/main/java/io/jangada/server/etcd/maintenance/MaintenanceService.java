@@ -70,7 +70,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 new BackupSender(
                         replica::snapshot,
                         BackupEncoder.of(replica),
-                        BackupSender.BackupLimits.standard(policy),
+                        BackupSender.BackupLimits.standard(
+                                policy, () -> replica.activeStore().hasOversizedKeys()),
                         BackupLog.of(replica));
         this.backupFormat = format;
         this.hasher = new StoreHasher(replica::snapshot);

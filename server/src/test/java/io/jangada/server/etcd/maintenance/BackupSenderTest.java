@@ -32,6 +32,7 @@ import io.jangada.testing.Await;
 import io.netty.channel.embedded.EmbeddedChannel;
 
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -138,7 +140,7 @@ class BackupSenderTest {
                 snapshots,
                 new BackupEncoder(7, 1, () -> ClusterVersion.LATEST, () -> false),
                 new BackupSender.BackupLimits(
-                        backupsMax,
+                        () -> backupsMax,
                         stallCheckInterval,
                         2,
                         () -> database.store().isOnDisk() ? disk : memory),
@@ -462,6 +464,15 @@ class BackupSenderTest {
         assertThat(client.received).isGreaterThan(12);
         assertThat(client.awaitStatus().getCode()).isEqualTo(Status.Code.ABORTED);
         assertThat(openSnapshots).hasValue(0);
+    }
+
+    @Test
+    void allowsOneBackupWhileTheStoreHasOversizedKeys() {
+        AtomicBoolean oversized = new AtomicBoolean();
+        var limits = BackupSender.BackupLimits.standard(Assertions::fail, oversized::get);
+        assertThat(limits.backupsMax().getAsInt()).isEqualTo(2);
+        oversized.set(true);
+        assertThat(limits.backupsMax().getAsInt()).isOne();
     }
 
     @Test
