@@ -3,6 +3,8 @@ package io.jangada.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
+
 import io.jangada.node.internal.recorder.FlightRecorder;
 import io.jangada.node.internal.recorder.FlightRecorderFormat;
 import io.jangada.node.support.HeapDisk;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -74,6 +77,21 @@ class FlightRecorderTest {
         Recording recording = Recording.read(file);
         assertThat(recording).isInstanceOf(Recording.Found.class);
         return (Recording.Found) recording;
+    }
+
+    @Test
+    void allocatesLittleMoreThanItRecords() {
+        world.leader();
+        long writing = allocatedInASecond();
+        world.all().forEach(member -> member.recorderStalled = true);
+        assertThat(writing).isLessThan(2 * allocatedInASecond() + (1 << 20));
+    }
+
+    private long allocatedInASecond() {
+        var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        long before = threads.getCurrentThreadAllocatedBytes();
+        world.run(1_000 * VirtualCluster.MILLISECOND);
+        return threads.getCurrentThreadAllocatedBytes() - before;
     }
 
     private void propose(int proposals) {

@@ -41,6 +41,10 @@ import java.util.List;
 public final class FlightRecorder implements Part {
     private static final System.Logger LOG = System.getLogger(FlightRecorder.class.getName());
     private static final int BUFFER_BYTES = 64 << 10;
+
+    /** The first buffer after a write starts small, because an idle member records little. */
+    private static final int FIRST_BUFFER_BYTES = 256;
+
     private static final int DRAWS_MAX = 16;
 
     /** The pause between two writes while the member's state changes. */
@@ -50,7 +54,12 @@ public final class FlightRecorder implements Part {
     private static final int IDLE_BYTES_MAX = 16 << 10;
 
     /** Consecutive frames. The flag is set if the first of them starts a new half. */
-    private record FrameBuffer(boolean startsHalf, ByteBuffer frames) {}
+    private record FrameBuffer(boolean startsHalf, ByteBuffer frames) {
+        FrameBuffer withRoomFor(int bytes) {
+            int capacity = Math.min(4 * (frames.position() + bytes), BUFFER_BYTES);
+            return new FrameBuffer(startsHalf, ByteBuffer.allocate(capacity).put(frames.flip()));
+        }
+    }
 
     private final ServerId self;
     private final Settings settings;
@@ -271,9 +280,13 @@ public final class FlightRecorder implements Part {
     /** Starts a frame of {@code size} bytes. Call it and fill the buffer under the lock. */
     private ByteBuffer beginFrame(boolean startsHalf, int size) {
         pendingBytes += size;
-        if (startsHalf || pending.isEmpty() || pending.getLast().frames().remaining() < size) {
-            ByteBuffer fresh = ByteBuffer.allocate(Math.max(BUFFER_BYTES, size));
-            pending.add(new FrameBuffer(startsHalf, fresh));
+        if (startsHalf
+                || pending.isEmpty()
+                || pending.getLast().frames().position() + size > BUFFER_BYTES) {
+            int capacity = Math.max(pending.isEmpty() ? FIRST_BUFFER_BYTES : BUFFER_BYTES, size);
+            pending.add(new FrameBuffer(startsHalf, ByteBuffer.allocate(capacity)));
+        } else if (pending.getLast().frames().remaining() < size) {
+            pending.add(pending.removeLast().withRoomFor(size));
         }
         ByteBuffer frames = pending.getLast().frames();
         return frames.putInt(size - FlightRecorderFormat.FRAME_HEADER_BYTES).putInt(0);
