@@ -26,7 +26,13 @@ final class MemberProcess {
     private final BufferedReader output;
 
     MemberProcess(Path directory, List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(JAVA.toString(), "-jar", JAR.toString()));
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                JAVA.toString(),
+                                "-XX:TieredStopAtLevel=1",
+                                "-jar",
+                                JAR.toString()));
         command.addAll(arguments);
         log = Files.createTempFile(directory, "stderr", ".log");
         ProcessBuilder builder =
