@@ -12,7 +12,8 @@ import { expect } from '@playwright/test';
 const INSTALLATION = process.env.JANGADA_TEST_INSTALLATION;
 const LAUNCHER = INSTALLATION ? join(INSTALLATION, 'bin/jangada') : fileURLToPath(new URL('../../../jangada', import.meta.url));
 // These JVMs end before C2 would pay off.
-const ENVIRONMENT = { JANGADA_JAVA_OPTS: '-XX:TieredStopAtLevel=1', ...process.env, JANGADA_NO_BUILD: '1' };
+const QUICK_START = '-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining';
+const ENVIRONMENT = { JANGADA_JAVA_OPTS: QUICK_START, ...process.env, JANGADA_NO_BUILD: '1' };
 
 /** Runs a command of ./jangada, and returns its output. */
 export async function jangada(...words) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.testing.Sampling;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ final class CountedIndexModelTest {
     @Test
     @Tag("long")
     void matchesTheModelOnManySeeds() {
-        run(CACHE_BYTES.length, Integer.getInteger("jangada.indexSeeds", 100));
+        run(CACHE_BYTES.length, Integer.getInteger("jangada.indexSeeds", Sampling.count(16, 100)));
     }
 
     /** Each revision moves one key, so all have the same count. */

@@ -14,6 +14,7 @@ import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.internal.mvcc.EventCursor;
 import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.record.Records;
+import io.jangada.testing.Sampling;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -46,7 +47,7 @@ final class EngineTwinTest {
     @Test
     @Tag("long")
     void engineMatchesHeapOnManySeeds() {
-        run(24, Integer.getInteger("jangada.twinSeeds", 400));
+        run(24, Integer.getInteger("jangada.twinSeeds", Sampling.count(60, 400)));
     }
 
     private static void run(int from, int to) {

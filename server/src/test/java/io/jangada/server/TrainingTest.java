@@ -13,11 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The build hides the output of the training run and ignores its failure, so only this test notices
- * one.
- */
-@Tag("long")
+/** A clone's build ignores a failed training. In CI, the build of the archive fails with it. */
+@Tag("slow")
 final class TrainingTest {
     @Test
     void runsWorkloadAndAddsALearnerFromASnapshot(@TempDir Path folder) throws Exception {

@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Runs {@link HostApplication} without JVM flags, on the class paths of applications that have
- * their own gRPC and protobuf. The pom copies those libraries.
+ * Runs {@link HostApplication} without flags that grant it access, on the class paths of
+ * applications that have their own gRPC and protobuf. The pom copies those libraries.
  */
 @Tag("long")
 final class HostApplicationIT {
@@ -141,6 +141,7 @@ final class HostApplicationIT {
         ProcessBuilder builder =
                 new ProcessBuilder(
                                 Path.of(jdk, "bin", "java").toString(),
+                                "-XX:TieredStopAtLevel=1",
                                 "-cp",
                                 classPath(libraries),
                                 HostApplication.class.getName(),

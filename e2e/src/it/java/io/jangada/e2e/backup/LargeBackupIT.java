@@ -195,7 +195,8 @@ final class LargeBackupIT {
     }
 
     private TestProcess start(String dataDir, String heap, String... flags) {
-        List<String> command = new ArrayList<>(JangadaCommand.server(List.of(heap)));
+        List<String> command =
+                new ArrayList<>(JangadaCommand.server(JangadaCommand.withHeap(heap)));
         command.addAll(
                 List.of(
                         "--data-dir=" + folder.resolve(dataDir),

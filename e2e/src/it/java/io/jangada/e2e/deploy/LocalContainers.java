@@ -69,7 +69,7 @@ final class LocalContainers implements AutoCloseable {
         return """
         #!/bin/bash
         export PATH='%s' JANGADA_NO_BUILD=1 JANGADA_JAVA_HOME='%s'
-        export JANGADA_JAVA_OPTS="$JANGADA_JAVA_OPTS -XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=%s"
+        export JANGADA_JAVA_OPTS="$JANGADA_JAVA_OPTS -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -Djdk.net.hosts.file=%s"
         [[ $1 == server ]] || exec '%s' "$@"
         exec '%s' $JANGADA_JAVA_OPTS '%s' "${@:2}"
         """

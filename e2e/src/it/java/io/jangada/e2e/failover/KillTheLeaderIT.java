@@ -2,6 +2,7 @@ package io.jangada.e2e.failover;
 
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.EngineActivity;
+import io.jangada.testing.Sampling;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ final class KillTheLeaderIT {
 
     @Test
     void everyAcknowledgedWriteSurvivesItsLeader() {
-        LeaderKillScenario.run(CLUSTER, 2);
+        LeaderKillScenario.run(CLUSTER, Sampling.count(1, 2));
     }
 
     @Test

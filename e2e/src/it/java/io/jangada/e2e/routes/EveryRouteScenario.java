@@ -21,10 +21,14 @@ import io.jangada.frontend.admission.RequestCost;
 import io.jangada.frontend.http.Transfer;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.testing.Await;
+import io.jangada.testing.Sampling;
 
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -203,9 +207,10 @@ final class EveryRouteScenario {
 
     /** Puts {@code load} on each route once. Several threads may call this at the same time. */
     void apply(RouteLoad load) {
-        for (int first = 0; first < routes.size(); first += load.routesAtOnce) {
+        List<Route> loaded = routesFor(load);
+        for (int first = 0; first < loaded.size(); first += load.routesAtOnce) {
             List<Route> group =
-                    routes.subList(first, Math.min(routes.size(), first + load.routesAtOnce));
+                    loaded.subList(first, Math.min(loaded.size(), first + load.routesAtOnce));
             List<RouteCall> calls =
                     group.stream()
                             .flatMap(route -> load.calls(route, generator(route)).stream())
@@ -221,6 +226,29 @@ final class EveryRouteScenario {
                 throw new AssertionError(load + " on " + group, failure);
             }
         }
+    }
+
+    /**
+     * All transports share the services, so the sample for a costly load has every method once, and
+     * transactions and a few others on each other transport.
+     */
+    private List<Route> routesFor(RouteLoad load) {
+        Set<Route> sample = new HashSet<>();
+        for (Route.Transport transport : Route.Transport.values()) {
+            boolean all =
+                    transport == Route.Transport.GRPC
+                            || load.behavior != RouteCall.Behavior.COMPLETES;
+            sample.addAll(
+                    Sampling.every(
+                            all ? 1 : 6,
+                            routes.stream()
+                                    .filter(route -> route.transport() == transport)
+                                    .sorted(Comparator.comparing(Route::path))
+                                    .toList()));
+        }
+        return routes.stream()
+                .filter(route -> sample.contains(route) || route.path().endsWith("/txn"))
+                .toList();
     }
 
     private void complete(List<RouteCall> calls) {

@@ -62,7 +62,9 @@ final class CertificateAuthorizationIT {
                 "--peer-key-file=" + CERTIFICATES.file("far.key"));
     }
 
+    /** In CI, BadInputIT rejects the peer of another cluster. */
     @Test
+    @Tag("slow")
     void rejectsPeerOfAnotherClusterWithSameCa() {
         assertPeerRejected(
                 CLUSTER.directory().resolve("other"),

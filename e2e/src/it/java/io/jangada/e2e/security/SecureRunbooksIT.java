@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -61,7 +63,33 @@ final class SecureRunbooksIT {
     private final List<Server> founders = List.of(a, b, c);
     private String initialCluster = "";
 
+    @RegisterExtension
+    @SuppressWarnings("SystemOut")
+    final TestExecutionExceptionHandler showLogs =
+            (_, failure) -> {
+                Stream.of(a, b, c, d).forEach(server -> System.out.println(server.logTail()));
+                throw failure;
+            };
+
+    /**
+     * In CI, these runbooks run under TLS. Without it, the console's tests readmit a member,
+     * EtcdctlOperatorIT changes the members, HelmChartIT restores a cluster, and
+     * VerifyAndRepairTest repairs a member.
+     */
     @Test
+    void runbooksThatDependOnCertificatesWork() throws IOException {
+        issueCertificates("certs");
+        found(JangadaCommand.server());
+        moveFromHttpToHttps();
+        moveMemberToAnotherHost();
+        replaceAuthority();
+        Path backup = backUp();
+        recoverFromLostMajority();
+        restoreWithDataDirAlone(backup);
+    }
+
+    @Test
+    @Tag("slow")
     void everyRunbookWorksOnAFoundedCluster() throws IOException {
         followRunbooks(() -> found(JangadaCommand.server()));
     }
@@ -96,30 +124,24 @@ final class SecureRunbooksIT {
         });
     }
 
-    @SuppressWarnings("SystemOut")
     private void followRunbooks(Runnable createCluster) throws IOException {
-        try {
-            issueCertificates("certs");
-            createCluster.run();
-            readmitMemberWithLostDisk();
-            moveFromHttpToHttps();
-            addAndPromoteLearner();
-            moveAndRemoveLeader();
-            replaceMemberWithLostDisk();
-            moveMemberToAnotherHost();
-            replaceAuthority();
-            changeElectionTimeout();
-            Path backup = backUp();
-            recoverFromLostMajority();
-            restoreCluster(backup);
-            readmitMemberWithLostDisk();
-            changeAllAddresses();
-            restoreWithDataDirAlone(backup);
-            repairSingleMember();
-        } catch (AssertionError | RuntimeException failure) {
-            Stream.of(a, b, c, d).forEach(server -> System.out.println(server.logTail()));
-            throw failure;
-        }
+        issueCertificates("certs");
+        createCluster.run();
+        readmitMemberWithLostDisk();
+        moveFromHttpToHttps();
+        addAndPromoteLearner();
+        moveAndRemoveLeader();
+        replaceMemberWithLostDisk();
+        moveMemberToAnotherHost();
+        replaceAuthority();
+        changeElectionTimeout();
+        Path backup = backUp();
+        recoverFromLostMajority();
+        restoreCluster(backup);
+        readmitMemberWithLostDisk();
+        changeAllAddresses();
+        restoreWithDataDirAlone(backup);
+        repairSingleMember();
     }
 
     @AfterEach

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The commands that start the packaged program, and its exit statuses. */
 public final class JangadaCommand {
@@ -50,6 +51,11 @@ public final class JangadaCommand {
      */
     public static TestProcess.ExitResult runTool(Path folder, String... arguments) {
         return TestProcess.run(folder, tool(CURRENT.cacheOptions(), arguments));
+    }
+
+    /** Returns the JVM options for a heap such as {@code -Xmx64m} and for the start-up cache. */
+    public static List<String> withHeap(String heap) {
+        return Stream.concat(CURRENT.cacheOptions().stream(), Stream.of(heap)).toList();
     }
 
     /** Runs a client command in this JVM, which saves the start of another one. */

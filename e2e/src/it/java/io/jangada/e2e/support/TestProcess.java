@@ -30,6 +30,10 @@ public final class TestProcess implements AutoCloseable {
     private static final int LINES_SHOWN = 60;
     private static final String C1_ONLY = "-XX:TieredStopAtLevel=1";
 
+    /** JVM options for a short life, in which neither C2 nor the cache's profiles pay off. */
+    private static final String QUICK_START =
+            C1_ONLY + " -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
+
     private final Process process;
     private final Path log;
 
@@ -51,7 +55,7 @@ public final class TestProcess implements AutoCloseable {
         builder.environment().put("JANGADA_NO_BUILD", "1");
         // The launcher's JVMs, and the demo's members, end before C2 would pay off.
         builder.environment()
-                .put("JANGADA_JAVA_OPTS", C1_ONLY + " -Djangada.memberFlags=" + C1_ONLY);
+                .put("JANGADA_JAVA_OPTS", QUICK_START + " -Djangada.memberFlags=" + C1_ONLY);
         builder.environment().put("JANGADA_JAVA_HOME", System.getProperty("java.home"));
         try {
             return new TestProcess(builder.start(), log);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.wal.WalHarness;
+import io.jangada.testing.Sampling;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
 /** Tests that an inspection reports what recovery would find, and changes nothing. */
 @Tag("long")
 final class InspectionTest {
-    private static final int STEP = 13;
+    private static final int STEP = Sampling.count(37, 13);
     static final Members THREE =
             Members.of(WalHarness.IDENTITY.memberId(), new ServerId(0xb), new ServerId(0xc));
 

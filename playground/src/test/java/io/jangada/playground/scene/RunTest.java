@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.jangada.playground.cluster.Action;
 import io.jangada.playground.cluster.ClusterSettings;
 import io.jangada.playground.cluster.SimulatedCluster;
+import io.jangada.testing.Sampling;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,7 +50,7 @@ final class RunTest {
 
     @Test
     void randomActionsViolateNoInvariant() {
-        for (int seed = 0; seed < 300; seed++) {
+        for (int seed = 0; seed < Sampling.count(75, 300); seed++) {
             assertThat(Moment.of(randomRun(seed), 8_000_000).frame().violation())
                     .as("seed %d", seed)
                     .isNull();

@@ -143,8 +143,11 @@ final class ReferenceDisk {
         byte[] fresh = at(now, number);
         byte[] old = at(forced, number);
         byte[] landed = new byte[surviving.contains("size " + number) ? fresh.length : old.length];
+        boolean lands = false;
         for (int at = 0; at < landed.length; at++) {
-            boolean lands = surviving.contains("unit " + number + " " + at / 512);
+            if (at % 512 == 0) {
+                lands = surviving.contains("unit " + number + " " + at / 512);
+            }
             landed[at] = lands && at < fresh.length ? fresh[at] : at < old.length ? old[at] : 0;
         }
         return landed;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.sim.load.KeyValueLoad;
 import io.jangada.sim.world.Profile;
+import io.jangada.testing.Sampling;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,7 +20,7 @@ import java.util.stream.LongStream;
 @Tag("long")
 final class ReadsReserveTest {
     private static final long FAULT_PHASE_NANOS = 3_000_000_000L;
-    private static final int SCENES = 6;
+    private static final int SCENES = Sampling.count(2, 6);
 
     /** Enough clients to keep the two places for reads of a narrow setup taken. */
     private static final KeyValueLoad.Size BUSY = new KeyValueLoad.Size(24, 16, 10_000_000, 16);

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.jangada.sim.world.Profile;
 import io.jangada.sim.world.World;
+import io.jangada.testing.Sampling;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,8 @@ import java.util.Objects;
 @Tag("long")
 final class SeedRunnerTest {
     private static final long SHORT = 20_000_000_000L;
-    private static final int FAMILY_SEEDS_MIN = Integer.getInteger("jangada.familySeeds", 3);
+    private static final int FAMILY_SEEDS_MIN =
+            Integer.getInteger("jangada.familySeeds", Sampling.count(1, 3));
 
     private static World.Run run(Family family, long seed) {
         RunPlan plan = SeedSelection.of(family).plans(seed).getFirst();
@@ -65,13 +67,16 @@ final class SeedRunnerTest {
         }
     }
 
-    /** Every seed that ever failed runs in every build, at the length at which it failed. */
+    /** Every seed that ever failed runs at the length at which it failed. */
     @Test
     void regressionSeedsPass() throws IOException, SavedSeed.UnusableSeedException {
         int tried = 0;
         try (InputStream file = SeedRunnerTest.class.getResourceAsStream("/seeds.txt")) {
             String text = new String(Objects.requireNonNull(file).readAllBytes(), UTF_8);
-            for (SavedSeed next : SavedSeed.parse(text.lines().toList(), Profile.SHIPPED)) {
+            for (SavedSeed next :
+                    Sampling.every(
+                            4,
+                            SavedSeed.parse(text.lines().toList(), Profile.SHIPPED).reversed())) {
                 String selection = next.family().word() + " profile=" + next.profile().word();
                 assertThat(SeedRunner.run(selection, next.seed(), 1)).isNull();
                 tried++;

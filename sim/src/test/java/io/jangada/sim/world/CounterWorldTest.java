@@ -12,6 +12,7 @@ import io.jangada.sim.check.Violation;
 import io.jangada.sim.internal.cluster.MonitoredStateMachine;
 import io.jangada.sim.seed.Draw;
 import io.jangada.sim.seed.Family;
+import io.jangada.testing.Sampling;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -133,7 +134,7 @@ final class CounterWorldTest {
 
     private static @Nullable Violation firstViolation(
             Family family, java.util.function.Supplier<Workload<Long>> load) {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= (family == Family.SWARM ? Sampling.count(2, 5) : 5); seed++) {
             World.Run run = Draw.world(family, seed, MINUTE / 2, load.get()).run();
             if (run.violation() != null) {
                 return run.violation();

@@ -10,6 +10,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.seed.Draw;
 import io.jangada.sim.seed.Family;
+import io.jangada.testing.Sampling;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +33,8 @@ final class LargeCommandWorldTest {
     private static final int ENTRY_BYTES_MAX = 16 << 10;
     private static final int COMMAND_BYTES_MAX = 64 << 10;
     private static final int CLIENTS = 4;
-    private static final int SEEDS = Integer.getInteger("jangada.largeCommandSeeds", 4);
+    private static final int SEEDS =
+            Integer.getInteger("jangada.largeCommandSeeds", Sampling.count(1, 4));
 
     /** Returns a command whose every byte follows from its number and size. */
     private static Bytes command(int number, int size) {

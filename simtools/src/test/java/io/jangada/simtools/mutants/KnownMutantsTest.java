@@ -14,17 +14,17 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.BufferedReader;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * Checks that each mutant is killed by its known seed, or else by one of 200 others, and that the
  * unmutated code passes the same seeds. With {@code -Dmutants.since=COMMIT} it takes only the
- * mutants of source files that have changed since that commit.
+ * mutants within twenty lines of a change since that commit.
  */
 @Tag("long")
 @Timeout(value = 1, unit = TimeUnit.HOURS)
@@ -70,14 +70,47 @@ final class KnownMutantsTest {
             return _ -> true;
         }
         Process git =
-                new ProcessBuilder("git", "diff", "--name-only", commit, "--")
+                new ProcessBuilder(
+                                "git",
+                                "diff",
+                                "--no-color",
+                                "--no-ext-diff",
+                                "--no-renames",
+                                "--no-prefix",
+                                "--unified=20",
+                                commit,
+                                "--",
+                                "*/src/main/*.java")
                         .directory(ROOT.toFile())
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();
         try (BufferedReader output = git.inputReader()) {
-            Set<String> paths = output.lines().collect(Collectors.toSet());
-            return git.waitFor() == 0 ? edit -> paths.contains(edit.file()) : _ -> true;
+            Predicate<SourceEdit> changed = shownIn(output.lines().toList());
+            return git.waitFor() == 0 ? changed : _ -> true;
         }
+    }
+
+    /** Tests whether the new side of a diff has the whole text that an edit replaces. */
+    private static Predicate<SourceEdit> shownIn(List<String> diff) {
+        Map<String, StringBuilder> files = new HashMap<>();
+        StringBuilder text = new StringBuilder();
+        for (String line : diff) {
+            if (line.startsWith("+++ ")) {
+                text = new StringBuilder();
+                files.put(line.substring(4), text);
+            } else if (line.startsWith("+") || line.startsWith(" ")) {
+                text.append(line.substring(1)).append('\n');
+            }
+        }
+        return edit ->
+                files.containsKey(edit.file()) && files.get(edit.file()).indexOf(edit.find()) >= 0;
+    }
+
+    @Test
+    void selectsTheMutantsNearAChange() {
+        assertThat(shownIn(List.of("+++ A.java", " near", "-old", "+new", "+++ B.java", "+far")))
+                .accepts(new SourceEdit("A.java", "near\nnew", ""))
+                .rejects(new SourceEdit("A.java", "far", ""), new SourceEdit("C.java", "near", ""));
     }
 
     @Test

@@ -8,7 +8,8 @@ import io.jangada.simtools.storage.RowTally;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
+/** In CI, DurableWorkloadsTest runs the workloads of this row. */
+@Tag("slow")
 final class DurableMachineRowTest {
     @Test
     void rowPassesOnlyIfItReachesEveryCase() {

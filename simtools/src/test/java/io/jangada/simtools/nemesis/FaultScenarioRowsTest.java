@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.simtools.storage.RowTally;
 import io.jangada.simtools.storage.ScoreboardRow;
+import io.jangada.testing.Sampling;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,8 @@ import java.util.List;
 /** Runs the first few seeds of each scripted scoreboard row; the scoreboard runs all of them. */
 @Tag("long")
 final class FaultScenarioRowsTest {
+    private static final int SEEDS = Sampling.count(1, 2);
+
     private static RowTally tally(ScoreboardRow row) {
         RowTally tally = row.run();
         assertThat(tally.violations()).as("row %d", row.number()).isEmpty();
@@ -27,22 +30,28 @@ final class FaultScenarioRowsTest {
 
     @Test
     void recoversFromFullDisk() {
-        RowTally tally = tally(new FullDiskRow(1));
-        assertThat(tally.of("runs with a full disk")).isEqualTo(9);
+        // The sample has each victim and each failing operation once.
+        var parts = Sampling.every(4, new FullDiskRow(1).parts());
+        RowTally tally = new RowTally();
+        parts.forEach(tally::runPart);
+        assertThat(tally.violations()).isEmpty();
+        assertThat(tally.of("runs with a full disk")).isEqualTo(parts.size());
         assertThat(tally.of("members stopped by a write or force that found no room"))
                 .as("one member per run, or all 3 or 5")
-                .isBetween(4L + 6, 4L + 10);
+                .isBetween(
+                        (long) Sampling.count(1 + 3, 4 + 6), (long) Sampling.count(1 + 5, 4 + 10));
     }
 
     @Test
     void movesLeadershipOffSlowDiskAndKeepsThroughput() {
-        ScoreboardRow row = new SlowDiskRow(2);
+        ScoreboardRow row = new SlowDiskRow(SEEDS);
         RowTally tally = tally(row);
-        assertThat(tally.of("under the leader") + tally.of("under a follower")).isEqualTo(8);
+        assertThat(tally.of("under the leader") + tally.of("under a follower"))
+                .isEqualTo(4L * SEEDS);
         assertThat(tally.of("leadership moved within 3 election time-outs"))
                 .isEqualTo(tally.of("under the leader"))
                 .isPositive();
-        assertThat(tally.of("half the throughput stayed")).isEqualTo(8);
+        assertThat(tally.of("half the throughput stayed")).isEqualTo(4L * SEEDS);
         assertThat(row.passed(tally)).isTrue();
     }
 
@@ -125,9 +134,9 @@ final class FaultScenarioRowsTest {
 
     @Test
     void clockFaultsCauseNoStaleReads() {
-        ScoreboardRow row = new ClockFaultRow(2);
+        ScoreboardRow row = new ClockFaultRow(SEEDS);
         RowTally tally = tally(row);
-        assertThat(tally.of("leaders")).isGreaterThan(4 * 5);
+        assertThat(tally.of("leaders")).isGreaterThan(2L * SEEDS * 5);
         assertThat(tally.of("reads by lease, clocks within its bound")).isGreaterThan(100);
         assertThat(row.passed(tally)).isTrue();
     }

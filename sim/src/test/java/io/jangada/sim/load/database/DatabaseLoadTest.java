@@ -43,8 +43,12 @@ final class DatabaseLoadTest {
         assertThat(run.acknowledged()).isGreaterThan(20);
     }
 
-    /** Stops at the first seed that completes the list, so a change of the traces does no harm. */
+    /**
+     * Stops at the first seed that completes the list, so a change of the traces does no harm. It
+     * tests the workload; {@link #databaseAgreesWithModel} tests the database.
+     */
     @Test
+    @Tag("slow")
     void reachesEveryCaseThatItCounts() {
         List<String> unreached = new ArrayList<>(DatabaseLoad.cases());
         for (long seed = 1; seed <= 200 && !unreached.isEmpty(); seed++) {
