@@ -33,6 +33,7 @@ enum ProjectModule {
     PLAYGROUND,
     BACKUP,
     FRONTEND,
+    KUBERNETES,
     SERVER,
     BENCH,
     SIM,
@@ -55,7 +56,8 @@ enum ProjectModule {
             case CLIENT -> Set.of(API, TLS);
             case BACKUP -> Set.of(DATABASE, EMBEDDED, API);
             case FRONTEND -> Set.of(KV, TRANSPORT, API, TLS);
-            case SERVER -> Set.of(BACKUP, FRONTEND, ROCKSDB, WEB);
+            case KUBERNETES -> Set.of(EMBEDDED);
+            case SERVER -> Set.of(BACKUP, FRONTEND, KUBERNETES, ROCKSDB, WEB);
             case PLAYGROUND -> Set.of(SIM, WEB);
             case BENCH -> Set.of(SERVER, CLIENT);
             case SIM -> Set.of(DATABASE, CLIENT);

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -76,6 +77,11 @@ public final class IncarnationFile implements Incarnations {
             Files.delete(file);
             return open(file);
         }
+    }
+
+    /** Returns the stored incarnations, in the order of their members' ids. */
+    public synchronized List<Long> incarnations() {
+        return List.copyOf(known.values());
     }
 
     @Override

@@ -9,7 +9,7 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.datadir.StoreDirectory;
 import io.jangada.server.etcd.state.ReportedVersions;
-import io.jangada.server.kubernetes.ClusterExit;
+import io.jangada.server.kubernetes.PodLifecycle;
 import io.jangada.server.member.CompilerPriority;
 import io.jangada.server.member.Logging;
 import io.jangada.server.member.MemberHeap;
@@ -91,7 +91,7 @@ public final class ServerCommand implements Callable<Integer> {
         Runnable stop =
                 () -> {
                     systemd.stopping();
-                    ClusterExit.await(config);
+                    PodLifecycle.awaitExit(config);
                     member.close();
                 };
         ShutdownSignals.install(() -> Thread.ofPlatform().name("stop").start(stop));

@@ -5,6 +5,7 @@ import io.jangada.database.consistency.CheckPolicy;
 import io.jangada.database.internal.timer.AutoCompaction;
 import io.jangada.frontend.memory.HeapSizing;
 import io.jangada.frontend.memory.MemoryBudget;
+import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.node.ReadMode;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.server.etcd.rpc.UserRateLimiter;
@@ -165,7 +166,7 @@ public record ServerConfig(
                         cluster,
                         flags.get(ServerFlags.INITIAL_CLUSTER_STATE).equals("existing")
                                 || data.hasMatchingMember(flags, directory, cluster, warnings),
-                        StatefulSetConfig.of(flags),
+                        StatefulSetFlags.read(flags),
                         flags.get(ServerFlags.STRICT_RECONFIG_CHECK),
                         flags.get(ServerFlags.MAX_LEARNERS, warnings).intValue(),
                         flags.get(ServerFlags.LEADER_PRIORITY, warnings).intValue(),

@@ -9,6 +9,7 @@ import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.ReadOnlyDisk;
 import io.jangada.node.storage.Recovery;
 import io.jangada.server.config.StartupException;
+import io.jangada.transport.IncarnationFile;
 
 import org.jspecify.annotations.Nullable;
 
@@ -108,6 +109,19 @@ public final class DirectoryLayout {
     /** Whether a release after 0.5.0 has started on this {@code member/}, in this directory. */
     boolean wasStarted() {
         return identity != null && isMarked(directory, identity);
+    }
+
+    /** Returns the incarnations of the peers that {@code member/} has accepted. */
+    List<Long> readPeerIncarnations() {
+        // Outer files that are marked for another member/ say nothing about this one.
+        if (outerFilesDerived && !wasStarted()) {
+            return List.of();
+        }
+        try {
+            return IncarnationFile.open(directory.resolve(DataDirectory.PEERS)).incarnations();
+        } catch (IOException _) {
+            return List.of(); // The start reports it.
+        }
     }
 
     /** Whether {@code member/cluster} fails its checksum or cannot be read. */

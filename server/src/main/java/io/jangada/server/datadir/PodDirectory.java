@@ -2,14 +2,15 @@ package io.jangada.server.datadir;
 
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.kubernetes.EntryDecision;
+import io.jangada.kubernetes.PodVolume;
+import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
+import io.jangada.node.storage.Identity;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.kubernetes.ClusterEntry.Volume;
-
-import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -17,58 +18,92 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
-import java.util.function.Predicate;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The data directory of a pod, which may be new, restored, or left by a removed member. */
-record PodDirectory(ServerConfig config) {
+public record PodDirectory(ServerConfig config) {
     private static final System.Logger LOG = System.getLogger(PodDirectory.class.getName());
 
     /** The name of {@code member/} while it is being deleted. */
     private static final String DISCARDED = "discarded.tmp";
 
-    /** Returns null if the directory holds a member, which starts as it would anywhere else. */
-    @Nullable Volume classify(Predicate<ClusterRecord> confirmsRemoval) throws StartupException {
-        if (config.forceNewCluster()) {
-            return null;
-        }
+    /**
+     * Starts the name of a data directory, inside this one, with a {@code member/} that was moved
+     * aside.
+     */
+    private static final String KEPT = "kept-";
+
+    PodVolume read() throws StartupException {
         Path path = config.dataDir();
         ServerDirectory directory = new ServerDirectory(path);
         directory.requireNoUnfinishedRestore();
         DirectoryLayout layout = new DirectoryLayout(path);
         ClusterRecord record = layout.readBootstrap();
-        if (record == null) {
-            if (directory.hasIdentity()) {
-                return null;
-            }
-            return config.existing() ? Volume.EMPTY_OF_EXISTING_CLUSTER : Volume.UNUSED;
+        if (record == null && !directory.hasIdentity()) {
+            return new PodVolume.Empty(config.existing());
         }
-        if (!record.restoreDigest().isEmpty() && record.isOnlyMember() && !layout.wasStarted()) {
-            return Volume.UNUSED;
+        Path member = path.resolve(DataDirectory.MEMBER);
+        Identity identity = DirectoryLayout.readIdentity(member);
+        if (record == null || identity == null) {
+            return new PodVolume.Unidentified();
         }
-        return RemovalMarker.exists(path, record) || confirmsRemoval.test(record)
-                ? Volume.REMOVED
-                : null;
+        List<Long> peers = layout.readPeerIncarnations();
+        boolean wasStarted =
+                layout.wasStarted()
+                        || Files.exists(member.resolve(BootFile.FILE))
+                        || !peers.isEmpty();
+        return new PodVolume.Data(
+                record,
+                identity.incarnation(),
+                peers,
+                wasStarted,
+                RemovalMarker.exists(path, record));
     }
 
-    /** Deletes any former member. Call it only once a quorum has added the pod under a new ID. */
-    void discardMember() throws StartupException {
+    /** Reads a directory that this process has opened. */
+    public PodVolume.Data readOpened() throws StartupException {
+        if (read() instanceof PodVolume.Data data) {
+            return data;
+        }
+        throw new ServerDirectory(config.dataDir()).refusal("the member's identity cannot be read");
+    }
+
+    /** Deletes any former member, or moves it aside, as {@code join} says. */
+    void makeRoom(EntryDecision.Join join) throws StartupException {
         Path path = config.dataDir();
         Path member = path.resolve(DataDirectory.MEMBER);
         Path discarded = path.resolve(DISCARDED);
         try {
             deleteTree(discarded);
-            if (ServerDirectory.hasMember(path)) {
+            if (!ServerDirectory.hasMember(path)) {
+                return;
+            }
+            if (join.mayDelete()) {
                 LOG.log(Level.WARNING, "deleting " + member + ", which the cluster does not use");
-                try (Disk disk = FileDisk.open(member)) {
-                    disk.lock("the deletion of a former member");
-                    Files.move(member, discarded, StandardCopyOption.ATOMIC_MOVE);
-                }
+                move(member, discarded);
                 DurableText.force(path);
                 deleteTree(discarded);
+            } else {
+                Path kept = path.resolve(KEPT + join.record().memberId());
+                FileDisk.create(kept.toAbsolutePath());
+                move(member, kept.resolve(DataDirectory.MEMBER));
+                DurableText.force(kept);
+                DurableText.force(path);
+                LOG.log(
+                        Level.WARNING,
+                        "moved %s to %s, because nothing proves that the cluster has its data; delete that folder unless you need it"
+                                .formatted(member, kept));
             }
         } catch (IOException failed) {
             throw new ServerDirectory(path).unusable(failed);
+        }
+    }
+
+    private static void move(Path member, Path target) throws IOException {
+        try (Disk disk = FileDisk.open(member)) {
+            disk.lock("the replacement of a former member");
+            Files.move(member, target, StandardCopyOption.ATOMIC_MOVE);
         }
     }
 

@@ -13,6 +13,9 @@ import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.embedded.internal.offline.ForcedCluster;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.frontend.memory.RaftShare;
+import io.jangada.kubernetes.EntryDecision;
+import io.jangada.kubernetes.PodVolume;
+import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.NewCluster;
@@ -22,8 +25,7 @@ import io.jangada.raft.ServerId;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.config.StatefulSetConfig;
-import io.jangada.server.kubernetes.ClusterEntry;
+import io.jangada.server.kubernetes.PodLifecycle;
 import io.jangada.transport.Addresses;
 import io.jangada.transport.Joining;
 
@@ -100,23 +102,24 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
         if (set == null) {
             return open(new ServerBootstrap(config, budget, log, store, null), environment);
         }
-        SeedClient seeds =
-                new SeedClient(environment, config.cluster().token(), config.security().peers());
-        ClusterEntry entry = ClusterEntry.of(set, seeds);
+        PodLifecycle lifecycle = new PodLifecycle(set, config, environment);
         PodDirectory pod = new PodDirectory(config);
-        ClusterEntry.Volume volume = pod.classify(entry::confirmsRemoval);
-        ClusterRecord admitted = volume == null ? null : entry.await(volume, environment);
-        if (admitted != null) {
-            pod.discardMember();
+        PodVolume volume = pod.read();
+        EntryDecision decision =
+                lifecycle.awaitEntry(entry -> entry.decide(volume, config.forceNewCluster()));
+        ClusterRecord admitted = null;
+        if (decision instanceof EntryDecision.Join join) {
+            pod.makeRoom(join);
+            admitted = join.record();
         }
         Host<?> host = open(new ServerBootstrap(config, budget, log, store, admitted), environment);
-        if (volume != null && admitted == null) {
+        if (decision instanceof EntryDecision.Found) {
             try {
-                // Only now, or a crash could leave a founded cluster without any member.
-                entry.recordFounding(environment);
-            } catch (StartupException interrupted) {
+                PodVolume.Data opened = pod.readOpened();
+                lifecycle.awaitEntry(entry -> entry.recordHistory(opened));
+            } catch (StartupException failed) {
                 try (host) {
-                    throw interrupted;
+                    throw failed;
                 }
             }
         }

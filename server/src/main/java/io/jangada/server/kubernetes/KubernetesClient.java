@@ -1,12 +1,12 @@
 package io.jangada.server.kubernetes;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 
-import io.jangada.raft.ServerId;
-import io.jangada.server.config.StatefulSetConfig;
+import io.jangada.kubernetes.MembershipState;
+import io.jangada.kubernetes.StatefulSetApi;
+import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,9 @@ import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
@@ -40,8 +42,9 @@ import javax.net.ssl.TrustManagerFactory;
  * the CA for each request, because the kubelet replaces them. One thread at a time may use it.
  */
 final class KubernetesClient implements StatefulSetApi {
-    private static final String FOUNDED = "founded";
-    private static final String JOIN = "join.";
+    /** Names the directory in which the pod mounts the ConfigMap. */
+    private static final String MOUNT_VARIABLE = "JANGADA_MEMBERSHIP_DIR";
+
     private static final int TIMEOUT_MILLIS = 5_000;
 
     /** A ConfigMap holds at most 1 MiB. */
@@ -102,26 +105,33 @@ final class KubernetesClient implements StatefulSetApi {
 
     private static MembershipState decode(JsonObject configMap) {
         JsonObject data = configMap.get("data") instanceof JsonObject any ? any : new JsonObject();
-        Map<String, ServerId> requests = new HashMap<>();
-        for (Map.Entry<String, JsonElement> entry : data.entrySet()) {
-            String id = entry.getValue().getAsString();
-            if (entry.getKey().startsWith(JOIN) && id.matches("(?!0+$)[0-9a-f]{1,16}")) {
-                requests.put(
-                        entry.getKey().substring(JOIN.length()),
-                        new ServerId(Long.parseUnsignedLong(id, 16)));
-            }
-        }
-        return new MembershipState(data.has(FOUNDED), requests);
+        Map<String, String> entries = new HashMap<>();
+        data.asMap().forEach((key, value) -> entries.put(key, value.getAsString()));
+        return new MembershipState(entries);
     }
 
     private static JsonObject encode(MembershipState state) {
         JsonObject data = new JsonObject();
-        if (state.founded()) {
-            data.addProperty(FOUNDED, "true");
-        }
-        state.joinRequests()
-                .forEach((pod, id) -> data.addProperty(JOIN + pod, Long.toHexString(id.value())));
+        state.entries().forEach(data::addProperty);
         return data;
+    }
+
+    @Override
+    public @Nullable MembershipState readMountedCopy() {
+        String directory = System.getenv(MOUNT_VARIABLE);
+        if (directory == null) {
+            return null;
+        }
+        Map<String, String> entries = new HashMap<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(Path.of(directory), "[!.]*")) {
+            for (Path file : files) {
+                entries.put(String.valueOf(file.getFileName()), Files.readString(file));
+            }
+        } catch (IOException _) {
+            entries.clear(); // The kubelet may be replacing the files. An empty copy permits
+            // nothing.
+        }
+        return new MembershipState(entries);
     }
 
     /** Gets the object at {@code path}, or replaces it with {@code body}. */

@@ -1,9 +1,4 @@
-/**
- * Keeps the members equal to the pods of a StatefulSet. {@link
- * io.jangada.server.kubernetes.ClusterEntry} runs before a member starts, {@link
- * io.jangada.server.kubernetes.MembershipReconciler} while it runs, and {@link
- * io.jangada.server.kubernetes.ClusterExit} before it stops.
- */
+/** Connects the module {@code kubernetes} to the API server, the peers and the running member. */
 @NullMarked
 package io.jangada.server.kubernetes;
 

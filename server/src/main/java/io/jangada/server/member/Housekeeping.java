@@ -4,15 +4,17 @@ import io.jangada.database.internal.timer.AutoCompaction;
 import io.jangada.database.internal.timer.LeaseTimer;
 import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.frontend.http.EventLoops;
+import io.jangada.kubernetes.PodMember;
+import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.node.Clock;
 import io.jangada.node.Node;
 import io.jangada.node.Part;
 import io.jangada.node.Stop;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.config.StatefulSetConfig;
+import io.jangada.server.datadir.PodDirectory;
 import io.jangada.server.datadir.StoreScrubber;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.kubernetes.MembershipReconciler;
+import io.jangada.server.kubernetes.PodLifecycle;
 import io.jangada.server.schedule.BackgroundJobs;
 
 import java.security.SecureRandom;
@@ -27,6 +29,7 @@ final class Housekeeping implements AutoCloseable {
     private final MemberState state;
     private final Replica replica;
     private final Node<?> node;
+    private final Stop stop;
     private final BackgroundJobs background = new BackgroundJobs();
     private final LeaseTimer leases;
     private final BackgroundJobs.Slot publisherSlot =
@@ -48,6 +51,7 @@ final class Housekeeping implements AutoCloseable {
         this.state = state;
         this.replica = replica;
         this.node = replica.node();
+        this.stop = stop;
         Clock clock = state.clock;
         BackgroundJobs.Slot leaseSlot = background.newSlot("lease expiry check");
         leases = new LeaseTimer(replica, clock, new SecureRandom()::nextLong, leaseSlot::wake);
@@ -83,9 +87,11 @@ final class Housekeeping implements AutoCloseable {
         lagSlot.start(admission.monitor(EventLoops.connections(), state.clock, lagSlot::wake));
         StatefulSetConfig set = config.statefulSet();
         if (set != null) {
+            PodMember member =
+                    new ServerPodMember(node, replica.memberView(), new PodDirectory(config), stop);
             background
                     .newBlockingSlot("following the StatefulSet")
-                    .start(new MembershipReconciler(set, replica, state.clock));
+                    .start(PodLifecycle.newReconciler(set, member, state.clock));
         }
         AutoCompaction.Policy retention = config.compaction();
         if (retention != null) {

@@ -2,15 +2,26 @@ package io.jangada.server.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.offline.BackupRestorer;
+import io.jangada.kubernetes.EntryDecision;
+import io.jangada.kubernetes.PodVolume;
+import io.jangada.node.Image;
+import io.jangada.node.boot.LogPosition;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.kubernetes.ClusterEntry.Volume;
+import io.jangada.transport.IncarnationFile;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -24,32 +35,50 @@ final class PodDirectoryTest {
     }
 
     @Test
-    void tellsAMemberFromAnEmptyAndARemovedDirectory() throws StartupException {
+    void readsThePeersOnlyOfItsOwnMember() throws StartupException, IOException {
+        assertThat(new PodDirectory(config("--initial-cluster-state=existing")).read())
+                .isEqualTo(new PodVolume.Empty(true));
         PodDirectory pod = new PodDirectory(config());
-        assertThat(pod.classify(_ -> false)).isEqualTo(Volume.UNUSED);
-        assertThat(
-                        new PodDirectory(config("--initial-cluster-state=existing"))
-                                .classify(_ -> false))
-                .isEqualTo(Volume.EMPTY_OF_EXISTING_CLUSTER);
+        TestHosts.open(config()).close();
+        IncarnationFile.open(folder.resolve("data/peers")).remember(new ServerId(2), 7);
+        assertThat(pod.readOpened().peers()).containsExactly(7L);
+
+        Files.writeString(folder.resolve("data/incarnation"), "1\n");
+        assertThat(pod.readOpened().peers()).isEmpty();
+        assertThat(pod.readOpened().wasStarted()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepsTheFormerMemberUnlessItMayBeDeleted(boolean mayDelete) throws StartupException {
+        PodDirectory pod = new PodDirectory(config());
+        TestHosts.open(config()).close();
+        PodVolume.Data former = pod.readOpened();
+        pod.makeRoom(new EntryDecision.Join(former.record(), mayDelete));
+        assertThat(pod.read()).isEqualTo(new PodVolume.Empty(false));
 
         TestHosts.open(config()).close();
-        assertThat(pod.classify(_ -> false)).isNull();
-        assertThat(pod.classify(_ -> true)).isEqualTo(Volume.REMOVED);
-        assertThat(new PodDirectory(config("--force-new-cluster")).classify(_ -> true)).isNull();
-
-        pod.discardMember();
-        assertThat(pod.classify(_ -> true)).isEqualTo(Volume.UNUSED);
+        assertThat(pod.readOpened().incarnation()).isNotEqualTo(former.incarnation());
+        assertThat(
+                        ServerDirectory.hasMember(
+                                folder.resolve("data/kept-" + former.record().memberId())))
+                .isEqualTo(!mayDelete);
     }
 
     @Test
     void restoredDirectoryIsAMemberOnlyAfterItsFirstStart() throws StartupException, IOException {
         ServerConfig config = config();
         ServerDirectory directory = new ServerDirectory(config.dataDir());
+        ClusterRecord record = ServerRecords.ofInitialMember(config.cluster(), config.name(), "ab");
         directory.openMemberDisk().close();
-        directory.writeRecord(ServerRecords.ofInitialMember(config.cluster(), config.name(), "ab"));
-        assertThat(new PodDirectory(config).classify(_ -> false)).isEqualTo(Volume.UNUSED);
+        directory.writeRecord(record);
+        PodDirectory pod = new PodDirectory(config);
+        assertThat(pod.read()).isEqualTo(new PodVolume.Unidentified());
+        new BackupRestorer(record, 1, new LogPosition(1, 1))
+                .writeStorage(directory, () -> Image.of(Bytes.utf8("state")));
+        assertThat(pod.readOpened().wasStarted()).isFalse();
 
         TestHosts.open(config()).close();
-        assertThat(new PodDirectory(config).classify(_ -> false)).isNull();
+        assertThat(pod.readOpened().wasStarted()).isTrue();
     }
 }

@@ -1,33 +1,22 @@
 package io.jangada.server.config;
 
+import io.jangada.kubernetes.StatefulSetConfig;
+
 import org.jspecify.annotations.Nullable;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * The StatefulSet whose pods are the members. Their names and peer URLs differ only in the ordinal.
- *
- * @param ordinal the number of this member's pod
- * @param ownPeerUrls each has a host that starts with the name of this member's pod
- * @param credentials the directory with the files {@code token} and {@code ca.crt}
- */
-public record StatefulSetConfig(
-        String namespace, String name, int ordinal, List<String> ownPeerUrls, Path credentials) {
-    /** Pods from this ordinal on never become members. */
-    public static final int MEMBERS_MAX = 7;
-
+/** Checks the flags of a member that runs in a StatefulSet. */
+final class StatefulSetFlags {
     private static final Pattern NAMES =
             Pattern.compile("([a-z0-9][a-z0-9-]{0,62})/([a-z0-9][a-z0-9-]{0,62})");
 
-    public StatefulSetConfig {
-        ownPeerUrls = List.copyOf(ownPeerUrls);
-    }
+    private StatefulSetFlags() {}
 
     /** Returns null if no StatefulSet is named. */
-    static @Nullable StatefulSetConfig of(Flags flags) throws StartupException {
+    static @Nullable StatefulSetConfig read(Flags flags) throws StartupException {
         Flag<String> flag = ServerFlags.KUBERNETES_STATEFULSET;
         String text = flags.text(flag);
         if (text.isEmpty()) {
@@ -63,24 +52,5 @@ public record StatefulSetConfig(
                 Integer.parseInt(pod.substring(set.length() + 1)),
                 urls,
                 ServerConfig.path(credentials.name(), flags.text(credentials)));
-    }
-
-    public String podName(int pod) {
-        return name + "-" + pod;
-    }
-
-    public String ownName() {
-        return podName(ordinal);
-    }
-
-    public List<String> peerUrls(int pod) {
-        return ownPeerUrls.stream()
-                .map(url -> url.replace("://" + ownName(), "://" + podName(pod)))
-                .toList();
-    }
-
-    /** The name of the ConfigMap in which the pods keep what must outlive their volumes. */
-    public String configMap() {
-        return name + "-membership";
     }
 }

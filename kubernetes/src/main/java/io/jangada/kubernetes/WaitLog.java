@@ -1,4 +1,4 @@
-package io.jangada.server.kubernetes;
+package io.jangada.kubernetes;
 
 import io.jangada.node.Clock;
 
@@ -6,7 +6,7 @@ import java.lang.System.Logger.Level;
 import java.util.concurrent.TimeUnit;
 
 /** Logs the reason for a wait when it changes, and again every 30 seconds. */
-final class WaitLog {
+public final class WaitLog {
     private static final System.Logger LOG = System.getLogger(WaitLog.class.getName());
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -14,11 +14,11 @@ final class WaitLog {
     private String last = "";
     private long lastNanos;
 
-    WaitLog(Clock clock) {
+    public WaitLog(Clock clock) {
         this.clock = clock;
     }
 
-    void report(String reason) {
+    public void report(String reason) {
         long now = clock.now();
         if (!reason.equals(last) || now - lastNanos >= REPEAT_NANOS) {
             last = reason;

@@ -3,6 +3,8 @@ package io.jangada.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.kubernetes.StatefulSetConfig;
+
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-final class StatefulSetConfigTest {
+final class StatefulSetFlagsTest {
     private static final Map<String, String> POD =
             Map.of(
                     "ETCD_KUBERNETES_STATEFULSET", "ns/db",
@@ -22,7 +24,7 @@ final class StatefulSetConfigTest {
 
     private static @Nullable StatefulSetConfig load(Map<String, String> environment)
             throws StartupException {
-        return StatefulSetConfig.of(Flags.read(List.of(), environment));
+        return StatefulSetFlags.read(Flags.read(List.of(), environment));
     }
 
     @Test
@@ -40,7 +42,7 @@ final class StatefulSetConfigTest {
     @Test
     void readsTheCredentialsFromTheGivenDirectory() throws StartupException {
         Flags flags = Flags.read(List.of("--kubernetes-credentials=/etc/api"), POD);
-        assertThat(Objects.requireNonNull(StatefulSetConfig.of(flags)).credentials())
+        assertThat(Objects.requireNonNull(StatefulSetFlags.read(flags)).credentials())
                 .hasToString("/etc/api");
     }
 

@@ -1,9 +1,8 @@
-package io.jangada.server.kubernetes;
+package io.jangada.kubernetes;
 
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.server.config.StatefulSetConfig;
 import io.jangada.transport.Addresses;
 import io.jangada.transport.Joining;
 
@@ -23,7 +22,9 @@ final class FakeStatefulSet implements StatefulSetApi, PeerSurvey {
     static final long CLUSTER = 77;
 
     int replicas = 3;
-    MembershipState state = new MembershipState(false, Map.of());
+    MembershipState state = new MembershipState(Map.of());
+    @Nullable MembershipState mounted;
+    int unresolvedPod = -1;
     @Nullable IOException failure;
     private final Map<String, Joining> responses = new LinkedHashMap<>();
 
@@ -82,6 +83,16 @@ final class FakeStatefulSet implements StatefulSetApi, PeerSurvey {
         }
         state = change.apply(state);
         return state;
+    }
+
+    @Override
+    public @Nullable MembershipState readMountedCopy() {
+        return mounted;
+    }
+
+    @Override
+    public boolean resolves(int pod) {
+        return pod != unresolvedPod;
     }
 
     @Override

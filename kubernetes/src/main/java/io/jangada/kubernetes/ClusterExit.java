@@ -1,10 +1,4 @@
-package io.jangada.server.kubernetes;
-
-import io.jangada.embedded.internal.host.HostEnvironment;
-import io.jangada.embedded.internal.host.SeedClient;
-import io.jangada.server.config.ServerConfig;
-import io.jangada.server.config.StatefulSetConfig;
-import io.jangada.server.peer.NettyPeerSockets;
+package io.jangada.kubernetes;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +10,7 @@ import java.time.Duration;
  * signals all such pods at once, and the removals need their votes.
  */
 public final class ClusterExit {
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    public static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** How long a member tries to learn why it is stopped, before it assumes a restart. */
     static final Duration UNKNOWN_REASON_WAIT = Duration.ofSeconds(30);
@@ -26,37 +20,14 @@ public final class ClusterExit {
     private final PeerSurvey peers;
     private boolean scaledAway;
 
-    ClusterExit(StatefulSetConfig set, StatefulSetApi api, PeerSurvey peers) {
+    public ClusterExit(StatefulSetConfig set, StatefulSetApi api, PeerSurvey peers) {
         this.set = set;
         this.api = api;
         this.peers = peers;
     }
 
-    /** Returns when the member may stop, which is at once if it is not in a StatefulSet. */
-    public static void await(ServerConfig config) {
-        StatefulSetConfig set = config.statefulSet();
-        if (set == null) {
-            return;
-        }
-        HostEnvironment environment = HostEnvironment.system(NettyPeerSockets::new);
-        SeedClient seeds =
-                new SeedClient(environment, config.cluster().token(), config.security().peers());
-        ClusterExit exit =
-                new ClusterExit(set, new KubernetesClient(set), PeerSurvey.of(set, seeds));
-        WaitLog log = new WaitLog(environment.clock());
-        long startNanos = environment.clock().now();
-        do {
-            String reason =
-                    exit.findReasonToStay(Duration.ofNanos(environment.clock().now() - startNanos));
-            if (reason == null) {
-                return;
-            }
-            log.report("not stopping yet: " + reason);
-        } while (environment.pause(POLL_INTERVAL));
-    }
-
     /** Returns null if the member may stop, {@code waited} after the signal. */
-    @Nullable String findReasonToStay(Duration waited) {
+    public @Nullable String findReasonToStay(Duration waited) {
         try {
             int replicas = api.replicas();
             scaledAway = replicas > 0 && set.ordinal() >= replicas;

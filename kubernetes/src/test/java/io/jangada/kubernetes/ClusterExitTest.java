@@ -1,7 +1,7 @@
-package io.jangada.server.kubernetes;
+package io.jangada.kubernetes;
 
-import static io.jangada.server.kubernetes.FakeStatefulSet.pod;
-import static io.jangada.server.kubernetes.FakeStatefulSet.voters;
+import static io.jangada.kubernetes.FakeStatefulSet.pod;
+import static io.jangada.kubernetes.FakeStatefulSet.voters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,19 +1,19 @@
-package io.jangada.server.kubernetes;
+package io.jangada.kubernetes;
 
-import static io.jangada.server.kubernetes.FakeStatefulSet.id;
-import static io.jangada.server.kubernetes.FakeStatefulSet.pod;
-import static io.jangada.server.kubernetes.FakeStatefulSet.voters;
+import static io.jangada.kubernetes.FakeStatefulSet.id;
+import static io.jangada.kubernetes.FakeStatefulSet.pod;
+import static io.jangada.kubernetes.FakeStatefulSet.voters;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.embedded.internal.membership.MembershipChange;
+import io.jangada.kubernetes.MembershipPlanner.Blocked;
+import io.jangada.kubernetes.MembershipPlanner.Change;
+import io.jangada.kubernetes.MembershipPlanner.Idle;
+import io.jangada.kubernetes.MembershipPlanner.Step;
+import io.jangada.kubernetes.MembershipPlanner.TransferLeadership;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.server.kubernetes.MembershipPlanner.Blocked;
-import io.jangada.server.kubernetes.MembershipPlanner.Change;
-import io.jangada.server.kubernetes.MembershipPlanner.Idle;
-import io.jangada.server.kubernetes.MembershipPlanner.Step;
-import io.jangada.server.kubernetes.MembershipPlanner.TransferLeadership;
 import io.jangada.transport.Addresses;
 
 import org.junit.jupiter.api.Test;

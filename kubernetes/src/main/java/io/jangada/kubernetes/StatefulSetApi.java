@@ -1,15 +1,17 @@
-package io.jangada.server.kubernetes;
+package io.jangada.kubernetes;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.function.UnaryOperator;
 
 /** What a member reads from Kubernetes and writes to it. The methods block. */
-interface StatefulSetApi {
+public interface StatefulSetApi {
     /** The object does not exist, or this pod may not use it. Both follow an uninstallation. */
     final class RefusedException extends IOException {
         private static final long serialVersionUID = 1;
 
-        RefusedException(String message) {
+        public RefusedException(String message) {
             super(message);
         }
     }
@@ -19,4 +21,7 @@ interface StatefulSetApi {
 
     /** Changes the state atomically and returns it. Writes nothing if it stays the same. */
     MembershipState update(UnaryOperator<MembershipState> change) throws IOException;
+
+    /** Returns the kubelet's copy of the state, which may lag, or null if the pod mounts none. */
+    @Nullable MembershipState readMountedCopy();
 }

@@ -1,9 +1,8 @@
-package io.jangada.server.kubernetes;
+package io.jangada.kubernetes;
 
 import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.server.config.StatefulSetConfig;
 import io.jangada.transport.Addresses;
 
 import org.jspecify.annotations.Nullable;

@@ -1,0 +1,28 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.jangada</groupId>
+    <artifactId>jangada</artifactId>
+    <version>0.7.0</version>
+  </parent>
+  <artifactId>kubernetes</artifactId>
+  <name>Jangada kubernetes</name>
+  <description>Keeps the server's members equal to the pods of a StatefulSet. Not published.</description>
+  <properties>
+    <skipTests>${skip.adapters}</skipTests>
+    <test.tier>1</test.tier>
+  </properties>
+  <dependencies>
+    <!-- The server has its own Netty. -->
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>embedded</artifactId>
+      <exclusions>
+        <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+  </dependencies>
+</project>

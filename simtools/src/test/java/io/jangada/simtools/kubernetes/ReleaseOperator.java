@@ -1,0 +1,233 @@
+package io.jangada.simtools.kubernetes;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.kubernetes.MembershipState;
+import io.jangada.sim.chance.Choice;
+
+import java.util.Map;
+import java.util.Set;
+
+/** What an operator and bad luck do to a {@link SimRelease}. */
+final class ReleaseOperator {
+    private final SimRelease release;
+    private final Choice choice;
+
+    /** The writes in the backup file, one on each line. */
+    private String backup = "backed up";
+
+    ReleaseOperator(SimRelease release) {
+        this.release = release;
+        this.choice = release.choice;
+    }
+
+    /** Follows the manual. Each procedure must end with a ready cluster that has all writes. */
+    void followProcedures(int count) {
+        scale(anyReplicas());
+        release.settle();
+        for (int i = 0; i < count; i++) {
+            int replicas = release.api.replicas;
+            switch (choice.below(10)) {
+                case 0 -> stopSome();
+                case 1 -> reinstall(replicas);
+                case 2 -> {
+                    if (replicas >= 3) {
+                        anyPod().deleteVolume();
+                    }
+                }
+                case 3 -> {
+                    saveBackup();
+                    restoreIntoNewRelease();
+                }
+                case 4 -> recoverFrom(anyPod());
+                case 5 -> upgradeFromUnrecordedHistory();
+                case 6 -> restartWithoutApi();
+                default -> scale(anyReplicas());
+            }
+            release.runSeconds(choice.below(6));
+            if (choice.happens(0.3)) {
+                disturb();
+                release.runSeconds(choice.below(10));
+            }
+            heal();
+            release.settle();
+        }
+        release.require(release.volumesMovedAside == 0, "a pod kept data that the cluster has");
+    }
+
+    /** Takes any step at any time. Only the safety checks apply, until a restore ends the run. */
+    void actRecklessly(int count) {
+        restoreOrInstall();
+        release.settle();
+        for (int i = 0; i < count; i++) {
+            switch (choice.below(12)) {
+                case 0 -> stopSome();
+                case 1 -> anyPod().deleteVolume();
+                case 2 -> disturb();
+                case 3 -> force(anyPod());
+                case 4 -> shrinkRepairAndGrow();
+                case 5 -> saveBackup();
+                case 6, 7, 8 -> {
+                    release.pods.subList(0, choice.below(3)).forEach(SimPod::deleteVolume);
+                    restoreOrInstall();
+                }
+                default -> scale(choice.below(SimRelease.PODS + 1));
+            }
+            release.runSeconds(choice.below(25));
+            if (choice.happens(0.4)) {
+                heal();
+            }
+        }
+        heal();
+        restoreIntoNewRelease();
+        release.settle();
+    }
+
+    void scale(int replicas) {
+        release.trace("scale to " + replicas);
+        release.api.replicas = replicas;
+    }
+
+    void reinstall(int replicas) {
+        release.trace("uninstall and install");
+        release.pods.forEach(SimPod::kill);
+        release.api.state = new MembershipState(Map.of());
+        release.installation = choice.bits();
+        scale(replicas);
+    }
+
+    /**
+     * Restores the backup into the empty volumes among the first {@code founders}, as the init
+     * containers do.
+     */
+    void restore(int founders) {
+        release.trace("restore for " + founders + " founders");
+        for (SimPod pod : release.pods.subList(0, founders)) {
+            if (pod.volume == null) {
+                pod.volume =
+                        new SimVolume(
+                                SimVolume.founderRecord(pod.ordinal, founders, backup),
+                                choice.bits(),
+                                0);
+                pod.volume.restore(backup);
+            }
+        }
+    }
+
+    void force(SimPod pod) {
+        if (pod.volume != null) {
+            release.trace("force a cluster on pod " + pod.ordinal);
+            pod.kill();
+            pod.forceNewCluster = true;
+        }
+    }
+
+    private void shrinkRepairAndGrow() {
+        scale(1);
+        release.runSeconds(15);
+        SimPod pod = release.pods.getFirst();
+        SimPodMember member = pod.member;
+        if (member != null && member.members().all().size() == 1) {
+            release.trace("repair pod 0");
+            pod.kill();
+            member.volume.damageAndRepair(choice);
+        }
+        scale(anyReplicas());
+    }
+
+    private void restoreOrInstall() {
+        reinstall(anyReplicas());
+        if (choice.happens(0.5)) {
+            restore(anyFounders());
+        }
+    }
+
+    private void restoreIntoNewRelease() {
+        release.pods.forEach(SimPod::deleteVolume);
+        reinstall(anyReplicas());
+        restore(anyFounders());
+        release.acknowledged.clear();
+        backup.lines().forEach(release.acknowledged::add);
+    }
+
+    private void recoverFrom(SimPod survivor) {
+        Set<String> surviving = Set.copyOf(requireNonNull(survivor.volume).writes);
+        force(survivor);
+        release.partition = choice.below(1 << SimRelease.PODS);
+        release.runSeconds(choice.below(20));
+        survivor.kill();
+        release.runSeconds(30);
+        release.require(
+                survivor.isReady() && release.members().size() == 1,
+                "the forced pod does not serve alone");
+        release.acknowledged.retainAll(surviving);
+        release.pods.stream().filter(pod -> !pod.equals(survivor)).forEach(SimPod::deleteVolume);
+        survivor.forceNewCluster = false;
+        survivor.kill();
+    }
+
+    /** Leaves the ConfigMap as release 0.6.0 writes it. */
+    private void upgradeFromUnrecordedHistory() {
+        release.trace("upgrade");
+        release.api.state = new MembershipState(Map.of("founded", "true"));
+        release.pods.forEach(SimPod::kill);
+    }
+
+    private void restartWithoutApi() {
+        release.runSeconds(3);
+        release.trace("restart all pods while the API is down");
+        release.api.isDown = true;
+        release.pods.forEach(SimPod::kill);
+        release.settle();
+    }
+
+    private void stopSome() {
+        boolean all = choice.happens(0.3);
+        for (SimPod pod : release.pods) {
+            if (all || choice.happens(0.4)) {
+                release.trace("stop pod " + pod.ordinal);
+                pod.isHeld = true;
+                if (choice.happens(0.5)) {
+                    pod.kill();
+                } else {
+                    pod.terminate();
+                }
+            }
+        }
+    }
+
+    private void saveBackup() {
+        release.members().stream()
+                .filter(member -> !member.writes.isEmpty())
+                .findFirst()
+                .ifPresent(member -> backup = String.join("\n", member.writes));
+    }
+
+    private void disturb() {
+        release.partition = choice.below(1 << SimRelease.PODS);
+        release.api.isDown = choice.happens(0.5);
+        release.trace(
+                "partition %s, API down: %s"
+                        .formatted(Integer.toBinaryString(release.partition), release.api.isDown));
+    }
+
+    private void heal() {
+        release.trace("heal");
+        release.partition = 0;
+        release.api.isDown = false;
+        release.pods.forEach(pod -> pod.isHeld = false);
+    }
+
+    private int anyReplicas() {
+        return choice.happens(0.25) ? 1 : 1 + choice.below(SimRelease.PODS);
+    }
+
+    /** Only pod 0 restores a continuous backup, and all pods restore a file. */
+    private int anyFounders() {
+        return choice.happens(0.5) ? 1 : release.api.replicas;
+    }
+
+    private SimPod anyPod() {
+        return release.pods.get(choice.below(Math.max(1, release.api.replicas)));
+    }
+}

@@ -1,0 +1,240 @@
+package io.jangada.simtools.kubernetes;
+
+import io.jangada.kubernetes.PodMember;
+import io.jangada.kubernetes.PodVolume;
+import io.jangada.node.Chance;
+import io.jangada.node.ChangeOutcome;
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.Config;
+import io.jangada.node.FollowerStatus;
+import io.jangada.node.Frame;
+import io.jangada.node.Member;
+import io.jangada.node.Outcome;
+import io.jangada.node.PeerHandshake;
+import io.jangada.node.ReadMode;
+import io.jangada.node.Stop;
+import io.jangada.node.TransferOutcome;
+import io.jangada.node.Transport;
+import io.jangada.node.VersionSupport;
+import io.jangada.node.storage.Lane;
+import io.jangada.node.storage.Opening;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Malformed;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Settings;
+import io.jangada.raft.Status;
+import io.jangada.sim.chance.Choice;
+import io.jangada.transport.Addresses;
+import io.jangada.transport.Joining;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A real member on a simulated volume. Its handshake is a model, which connects only members of one
+ * true history.
+ */
+final class SimPodMember implements PodMember {
+    private static final Settings CORE = Settings.of(400, 2000);
+    private static final List<Lane> LANES = List.of(Lane.values());
+
+    final SimVolume volume;
+    final Set<String> writes = new TreeSet<>();
+    boolean hasExited;
+
+    private final SimRelease release;
+    private final int ordinal;
+    private final ServerId id;
+    private final PeerHandshake handshake;
+    private final Member<Boolean> member;
+    private final Set<SimPodMember> accepted = new HashSet<>();
+    private Members committed = Members.NONE;
+    private CompletableFuture<?> firstRead = CompletableFuture.completedFuture(true);
+
+    SimPodMember(SimRelease release, int ordinal, SimVolume volume, Opening.Recovered storage) {
+        this.release = release;
+        this.ordinal = ordinal;
+        this.volume = volume;
+        this.id = volume.record.memberId();
+        this.handshake = new PeerHandshake(id, volume.record.addresses().urls().keySet());
+        this.member =
+                Member.assemble(
+                        Config.of(id, volume.record.initialConfiguration(), CORE)
+                                .withFlightRecorder(0),
+                        storage,
+                        new WriteSetMachine(writes, volume.writes::add),
+                        new PodTransport(),
+                        release::now,
+                        new PodChance(release.choice),
+                        new PodStop(),
+                        Member.Wakes.NONE,
+                        Member.Instruments.NONE,
+                        VersionSupport.of("simulated", ClusterVersion.LATEST));
+    }
+
+    void runUntilIdle() {
+        if (!member.hasCaughtUp() && firstRead.isDone()) {
+            firstRead = member.read(ReadMode.READ_INDEX);
+        }
+        boolean worked = true;
+        while (worked && !hasExited) {
+            worked = member.driver().turn();
+            worked |= member.applier().turn();
+            worked |= member.snapshotWorker().turn();
+            for (Lane lane : LANES) {
+                worked |= member.disk(lane).turn();
+            }
+        }
+    }
+
+    boolean isReady() {
+        return member.hasCaughtUp() && member.readiness().isReady();
+    }
+
+    void write(String text) {
+        var _ =
+                member.propose(Bytes.utf8(text))
+                        .thenAccept(outcome -> {
+                            if (outcome instanceof Outcome.Applied) {
+                                release.acknowledged.add(text);
+                            }
+                        });
+    }
+
+    /** The response to a survey; null while the configuration may be out of date. */
+    @Nullable Joining describeCluster() {
+        return committed.all().isEmpty() || !handshake.isSettled()
+                ? null
+                : new Joining(volume.record.clusterId(), "db", committed, addresses(committed));
+    }
+
+    private void receive(SimPodMember from, Frame frame) {
+        if (handshake.isKnownRemoved(from.id, member.receiver())) {
+            from.member.receiver().removed(id);
+            return;
+        }
+        if (accepted.add(from)) {
+            volume.peers.put(from.id, from.volume.incarnation);
+            member.receiver().advertised(from.id, from.member.receiver().versionSupport());
+        }
+        member.receiver().receive(from.id, List.of(frame));
+    }
+
+    @Override
+    public Status status() {
+        return member.status();
+    }
+
+    @Override
+    public Members members() {
+        return member.members();
+    }
+
+    @Override
+    public List<FollowerStatus> followers() {
+        return member.followers();
+    }
+
+    @Override
+    public int clusterVersion() {
+        return member.clusterVersion();
+    }
+
+    @Override
+    public boolean isRemoved(ServerId id) {
+        return member.isRemoved(id);
+    }
+
+    @Override
+    public CompletableFuture<ChangeOutcome> changeMembers(Members expected, Members next) {
+        return member.changeMembers(expected, next);
+    }
+
+    @Override
+    public CompletableFuture<TransferOutcome> transferLeadership(ServerId to) {
+        return member.transferLeadership(to);
+    }
+
+    @Override
+    public Addresses addresses(Members configuration) {
+        try {
+            return Addresses.of(configuration);
+        } catch (Malformed malformed) {
+            throw new AssertionError(malformed);
+        }
+    }
+
+    @Override
+    public PodVolume.Data readVolume() {
+        return volume.read();
+    }
+
+    @Override
+    public void halt(String reason) {
+        release.trace("pod " + ordinal + " exits: " + reason);
+        hasExited = true;
+    }
+
+    private final class PodStop implements Stop {
+        @Override
+        public void fatal(String reason, @Nullable Throwable cause) {
+            halt(reason);
+        }
+
+        @Override
+        public void removed(String reason) {
+            volume.isMarkedRemoved = true;
+            halt(reason);
+        }
+    }
+
+    private final class PodTransport implements Transport {
+        @Override
+        public void start(Receiver receiver) {}
+
+        @Override
+        public void members(Members next, long index, Members latest) {
+            committed = next;
+            handshake.updateMembers(next, index, latest);
+        }
+
+        @Override
+        public void committed(long index, boolean settled) {
+            handshake.updateCommitted(index, settled);
+        }
+
+        @Override
+        public boolean send(ServerId to, Frame frame) {
+            for (SimPodMember peer : release.members()) {
+                if (peer.id.equals(to)
+                        && peer.volume.history == volume.history
+                        && release.connects(ordinal, peer.ordinal)) {
+                    release.inFlight.add(() -> peer.receive(SimPodMember.this, frame));
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private record PodChance(Choice choice) implements Chance {
+        @Override
+        public long bits() {
+            return choice.bits() | 1;
+        }
+
+        @Override
+        public long draw(long min, long max) {
+            return choice.between(min, max);
+        }
+    }
+}

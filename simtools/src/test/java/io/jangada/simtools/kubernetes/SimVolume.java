@@ -1,0 +1,150 @@
+package io.jangada.simtools.kubernetes;
+
+import io.jangada.embedded.internal.host.ClusterRecord;
+import io.jangada.embedded.internal.offline.ForcedCluster;
+import io.jangada.kubernetes.PodVolume;
+import io.jangada.node.ClusterVersion;
+import io.jangada.node.Image;
+import io.jangada.node.Seed;
+import io.jangada.node.boot.LogPosition;
+import io.jangada.node.storage.Identity;
+import io.jangada.node.storage.Limits;
+import io.jangada.node.storage.NewCluster;
+import io.jangada.node.storage.Opening;
+import io.jangada.node.storage.Recovery;
+import io.jangada.node.storage.Repair;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.disk.StoredRecord;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/**
+ * A pod's data directory: a simulated disk, the server's small files, and what the checks know of
+ * it.
+ */
+final class SimVolume {
+    static final Limits LIMITS = new Limits(524288, 16384, 2048, 65536, 4096, 65536, 16, 4096);
+
+    final SimDisk disk = new SimDisk(SimDisk.Faults.NONE, SimDisk.Later.AT_ONCE);
+    final long incarnation;
+    final SortedMap<ServerId, Long> peers = new TreeMap<>();
+    ClusterRecord record;
+    boolean wasStarted;
+    boolean isMarkedRemoved;
+
+    /** The true history, which the code under test cannot see. */
+    long history;
+
+    /** The writes that were restored or applied here. */
+    final Set<String> writes = new TreeSet<>();
+
+    SimVolume(ClusterRecord record, long incarnation, long history) {
+        this.record = record;
+        this.incarnation = incarnation;
+        this.history = history;
+    }
+
+    /** As in the server, the same pods and the same backup always give the same IDs. */
+    static ClusterRecord founderRecord(int ordinal, int founders, String restoreDigest) {
+        long base = Integer.toUnsignedLong(restoreDigest.hashCode()) << 8;
+        List<ClusterRecord.KnownMember> members =
+                IntStream.range(0, founders)
+                        .mapToObj(pod ->
+                                new ClusterRecord.KnownMember(
+                                        new ServerId(base + pod + 1),
+                                        "",
+                                        SimPod.config(pod).ownPeerUrls()))
+                        .toList();
+        return new ClusterRecord(
+                "db",
+                base + founders,
+                members.get(ordinal).id(),
+                "db",
+                ClusterRecord.Mode.BEGUN,
+                restoreDigest,
+                members);
+    }
+
+    PodVolume.Data read() {
+        return new PodVolume.Data(
+                record, incarnation, List.copyOf(peers.values()), wasStarted, isMarkedRemoved);
+    }
+
+    private Identity identity() {
+        return Identity.expected(record.clusterId(), record.memberId(), incarnation, record.name());
+    }
+
+    void restore(String backup) {
+        try {
+            Seed.bootstrap(
+                    disk,
+                    identity(),
+                    record.initialConfiguration(),
+                    Image.of(Bytes.utf8(backup)),
+                    ClusterVersion.LATEST,
+                    new LogPosition(1, 1),
+                    LIMITS);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        backup.lines().forEach(writes::add);
+    }
+
+    /** Recovers the storage, and treats {@code --force-new-cluster} as the server does. */
+    Opening open(boolean forceNewCluster, List<String> urls, Choice choice) {
+        wasStarted = true;
+        boolean wasForced = record.mode() == ClusterRecord.Mode.FORCED;
+        if (forceNewCluster && !wasForced) {
+            NewCluster cluster =
+                    new NewCluster(
+                            choice.bits(), new ForcedCluster(record, urls).create().members());
+            Opening forced = Recovery.forceNewCluster(disk, identity(), cluster, LIMITS);
+            if (forced instanceof Opening.Recovered) {
+                record =
+                        record.withClusterId(cluster.clusterId())
+                                .withMode(
+                                        ClusterRecord.Mode.FORCED,
+                                        List.of(
+                                                new ClusterRecord.KnownMember(
+                                                        record.memberId(), "", urls)));
+                history = choice.bits();
+                isMarkedRemoved = false;
+            }
+            return forced;
+        }
+        if (wasForced && !forceNewCluster) {
+            record = record.withMode(ClusterRecord.Mode.KEPT, record.knownMembers());
+        }
+        return Recovery.open(disk, identity(), record.isOnlyMember(), LIMITS);
+    }
+
+    /** Damages an entry, and perhaps loses the snapshots. The repair then truncates the log. */
+    void damageAndRepair(Choice choice) {
+        List<StoredRecord> entries =
+                StoredRecord.readAll(disk).stream().filter(StoredRecord::isEntry).toList();
+        if (entries.isEmpty()) {
+            return;
+        }
+        entries.get((int) choice.spread(1, entries.size()) - 1).damage(disk, choice);
+        if (choice.happens(0.7)) {
+            disk.files().stream().filter(file -> file.startsWith("snap")).forEach(disk::remove);
+        }
+        try (disk) {
+            Repair.carryOut(disk, identity(), true);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        history = choice.bits();
+        writes.clear();
+    }
+}
