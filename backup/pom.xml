@@ -28,6 +28,13 @@
     <dependency><groupId>io.jangada</groupId><artifactId>api</artifactId></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
+    <!-- Tink needs only Protobuf and Gson, which this module already has. -->
+    <dependency>
+      <groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <!-- Backups to S3 use the JDK's HTTP client. Without sts, the SDK ignores the web identity of a Kubernetes service account. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId>

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 
 /**
  * Where a continuous backup is kept: immutable files under names such as {@code a/b/c.log}. Every
- * call may block, and two threads may call at once. {@code toString} gives the location as the user
- * wrote it, without a trailing slash.
+ * call may block, and several threads may call at once. {@code toString} gives the location as the
+ * user wrote it, without a trailing slash.
  */
 public interface BackupTarget extends AutoCloseable {
     /** Writes a file's bytes, once. */
@@ -27,6 +27,8 @@ public interface BackupTarget extends AutoCloseable {
 
     /**
      * @throws java.nio.file.NoSuchFileException if the file does not exist
+     * @throws DamagedFileException if its ciphertext is corrupt, also from the stream
+     * @throws MissingKeyException if it needs another key
      */
     InputStream read(String name) throws IOException;
 

@@ -14,6 +14,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -38,17 +39,23 @@ final class DirectoryTarget implements BackupTarget {
     private final Path root;
     private final @Nullable Path dataDir;
     private final @Nullable MountGuard mount;
+    private final TargetRetries retries;
 
     DirectoryTarget(Path root, @Nullable Path dataDir) {
-        this(root, dataDir, MountGuard::findMountPoint);
+        this(root, dataDir, MountGuard::findMountPoint, TargetRetries.NONE);
     }
 
-    DirectoryTarget(Path root, @Nullable Path dataDir, MountGuard.MountPoints mounts) {
+    DirectoryTarget(
+            Path root,
+            @Nullable Path dataDir,
+            MountGuard.MountPoints mounts,
+            TargetRetries retries) {
         if (dataDir != null && absolute(root).startsWith(absolute(dataDir))) {
             throw new IllegalArgumentException(
                     root + " is inside the data directory, and would be lost with it");
         }
         this.root = root;
+        this.retries = retries;
         this.dataDir = dataDir;
         this.mount =
                 dataDir == null
@@ -123,19 +130,49 @@ final class DirectoryTarget implements BackupTarget {
 
     @Override
     public InputStream read(String name) throws IOException {
-        return Files.newInputStream(root.resolve(name));
+        Path file = root.resolve(name);
+        return new ResumingStream(
+                file.toString(),
+                offset -> open(file, offset),
+                retries,
+                DirectoryTarget::isTransient);
+    }
+
+    private static ResumingStream.Remainder open(Path file, long offset) throws IOException {
+        Object version = Files.getLastModifiedTime(file);
+        InputStream in = Files.newInputStream(file);
+        try {
+            in.skipNBytes(offset);
+        } catch (IOException failed) {
+            in.close();
+            throw failed;
+        }
+        return new ResumingStream.Remainder(in, version);
+    }
+
+    /** The errors of a network file system, such as EIO and ESTALE, have no subclass. */
+    private static boolean isTransient(IOException failure) {
+        return failure.getClass() == IOException.class
+                || failure.getClass() == FileSystemException.class;
     }
 
     @Override
     public void list(String folder, Consumer<String> visitor) throws IOException {
         locate();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(root.resolve(folder))) {
-            files.forEach(file -> visitor.accept(file.getFileName().toString()));
+        retries.run(() -> names(root.resolve(folder)), DirectoryTarget::isTransient)
+                .forEach(visitor);
+    }
+
+    private static List<String> names(Path folder) throws IOException {
+        List<String> names = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+            files.forEach(file -> names.add(file.getFileName().toString()));
         } catch (NoSuchFileException _) {
             // It is empty.
         } catch (DirectoryIteratorException failed) {
             throw failed.getCause();
         }
+        return names;
     }
 
     @Override

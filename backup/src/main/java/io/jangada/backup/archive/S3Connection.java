@@ -1,5 +1,7 @@
 package io.jangada.backup.archive;
 
+import com.google.common.base.Throwables;
+
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
@@ -7,28 +9,29 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.endpoints.Endpoint;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.profiles.ProfileFileSupplier;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.lang.System.Logger.Level;
 import java.net.URI;
+import java.net.URL;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -41,9 +44,16 @@ import java.util.function.Function;
  * and each failure becomes an {@link IOException} without secrets. Any thread may call.
  */
 final class S3Connection implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(S3Connection.class.getName());
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-    private static final int MESSAGE_CHARACTERS_MAX = 500;
+    private static final Duration OPTIONAL_DEADLINE = Duration.ofSeconds(5);
+    private static final int MESSAGE_CHARACTERS_MAX = 2000;
+    private static final Set<String> TRANSIENT_CODES =
+            Set.of(
+                    "BadDigest",
+                    "IncompleteBody",
+                    "InternalError",
+                    "OperationAborted",
+                    "RequestTimeout",
+                    "SlowDown");
 
     /** Where the region and the credentials come from. The defaults are the SDK's. */
     interface Sources {
@@ -52,10 +62,7 @@ final class S3Connection implements AutoCloseable {
         }
 
         default AwsCredentialsProvider credentials() {
-            // This supplier reads the profile again when it changes, as a mounted secret does.
-            return DefaultCredentialsProvider.builder()
-                    .profileFile(ProfileFileSupplier.defaultSupplier())
-                    .build();
+            return S3CredentialChain.standard();
         }
     }
 
@@ -75,9 +82,20 @@ final class S3Connection implements AutoCloseable {
         }
     }
 
+    /** A setting or a certificate is wrong, so another attempt would fail too. */
+    private static final class Misconfigured extends IOException {
+        private static final long serialVersionUID = 1;
+
+        Misconfigured(String message) {
+            super(message);
+        }
+    }
+
     private record Client(S3Client s3, AwsCredentialsProvider credentials) {}
 
     private final Sources sources;
+    private final S3Settings settings;
+    private final TargetRetries retries;
     private final Duration timeout;
     private final ReentrantLock building = new ReentrantLock();
     private volatile @Nullable Client client;
@@ -85,16 +103,56 @@ final class S3Connection implements AutoCloseable {
     private volatile @Nullable String lastServer;
 
     /**
-     * @param timeout the deadline of a request with its retries, and the longest silence of a
-     *     download
+     * @param timeout the deadline of an attempt, and the longest silence of a download
      */
-    S3Connection(Sources sources, Duration timeout) {
+    S3Connection(Sources sources, S3Settings settings, Duration timeout, TargetRetries retries) {
         this.sources = sources;
+        this.settings = settings;
         this.timeout = timeout;
+        this.retries = retries;
+    }
+
+    S3Settings settings() {
+        return settings;
     }
 
     <T> T call(String action, Function<S3Client, T> request) throws IOException {
         return call(action, timeout, request);
+    }
+
+    /** Makes attempts until one succeeds, or the failure has proved to last. */
+    <T> T call(String action, Duration deadline, Function<S3Client, T> request) throws IOException {
+        return retries.run(() -> attempt(action, deadline, request), S3Connection::isTransient);
+    }
+
+    /** Makes one short attempt at a clean-up, which must not delay the necessary requests. */
+    <T> T callOptional(String action, Function<S3Client, T> request) throws IOException {
+        return attempt(action, OPTIONAL_DEADLINE, request);
+    }
+
+    InputStream download(String url, GetObjectRequest get) throws IOException {
+        String action = "read " + url;
+        ResumingStream.Opener opener =
+                offset -> {
+                    var rest =
+                            offset == 0
+                                    ? get
+                                    : get.toBuilder().range("bytes=" + offset + "-").build();
+                    var body = attempt(action, timeout, s3 -> s3.getObject(rest));
+                    return new ResumingStream.Remainder(
+                            new S3Download(this, action, body, offset), body.response().eTag());
+                };
+        return new ResumingStream(url, opener, retries, S3Connection::isTransient);
+    }
+
+    private static boolean isTransient(IOException failure) {
+        if (failure instanceof ErrorResponse error) {
+            return (error.status >= 500 && error.status != 501)
+                    || error.status == 408
+                    || error.status == 429
+                    || TRANSIENT_CODES.contains(error.code);
+        }
+        return !(failure instanceof Misconfigured || failure instanceof InterruptedIOException);
     }
 
     /**
@@ -103,7 +161,8 @@ final class S3Connection implements AutoCloseable {
      *
      * @param action completes "cannot ..." in the message of a failure
      */
-    <T> T call(String action, Duration deadline, Function<S3Client, T> request) throws IOException {
+    private <T> T attempt(String action, Duration deadline, Function<S3Client, T> request)
+            throws IOException {
         FutureTask<T> task = new FutureTask<>(() -> request.apply(client()));
         Thread.ofVirtual().name("jangada-s3").start(task);
         try {
@@ -111,7 +170,8 @@ final class S3Connection implements AutoCloseable {
         } catch (ExecutionException failed) {
             throw failure(action, Objects.requireNonNullElse(failed.getCause(), failed));
         } catch (TimeoutException _) {
-            throw noResponse(action, "timed out after " + deadline.toSeconds() + " s");
+            throw new IOException(
+                    noResponse(action, "timed out after " + deadline.toSeconds() + " s"));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("cannot " + action + ": interrupted");
@@ -135,17 +195,15 @@ final class S3Connection implements AutoCloseable {
     }
 
     private Client build() {
+        S3HttpService.install();
         Region region = region();
         AwsCredentialsProvider credentials = sources.credentials();
         S3Client s3 =
                 S3Client.builder()
                         .region(region)
                         .credentialsProvider(() -> resolve(credentials))
-                        .endpointProvider(pathStyleAtCustomEndpoints())
-                        .httpClientBuilder(
-                                UrlConnectionHttpClient.builder()
-                                        .connectionTimeout(CONNECT_TIMEOUT)
-                                        .socketTimeout(timeout))
+                        .endpointProvider(endpoints())
+                        .httpClientBuilder(new S3HttpService(settings.environment(), timeout))
                         .overrideConfiguration(
                                 all -> all.retryStrategy(AwsRetryStrategy.standardRetryStrategy()))
                         // Many compatible servers reject chunks and their trailing checksums.
@@ -156,20 +214,25 @@ final class S3Connection implements AutoCloseable {
         return new Client(s3, credentials);
     }
 
-    /** A server other than Amazon's rarely has a host name for each bucket. */
-    private S3EndpointProvider pathStyleAtCustomEndpoints() {
+    private S3EndpointProvider endpoints() {
         S3EndpointProvider standard = S3EndpointProvider.defaultProvider();
         return request ->
                 standard.resolveEndpoint(
-                                request.endpoint() == null
-                                        ? request
-                                        : request.toBuilder().forcePathStyle(true).build())
+                                request.toBuilder()
+                                        .forcePathStyle(
+                                                settings.isPathStyle(request.endpoint() != null))
+                                        .build())
                         .thenApply(this::rememberServer);
     }
 
     private Endpoint rememberServer(Endpoint endpoint) {
         URI url = endpoint.endpointUrl().toUri();
-        lastServer = url.getScheme() + "://" + url.getRawAuthority();
+        URL proxy = new ProxyVariables(settings.environment()).select(url);
+        lastServer =
+                url.getScheme()
+                        + "://"
+                        + url.getRawAuthority()
+                        + (proxy == null ? "" : ", through the proxy " + proxy.getHost());
         return endpoint;
     }
 
@@ -177,7 +240,7 @@ final class S3Connection implements AutoCloseable {
         try {
             return sources.region();
         } catch (SdkClientException _) {
-            throw SdkClientException.create(
+            throw new IllegalArgumentException(
                     "no region is configured; set AWS_REGION, to us-east-1 if the server has none");
         }
     }
@@ -188,11 +251,10 @@ final class S3Connection implements AutoCloseable {
             lastCredentials = credentials;
             return credentials;
         } catch (SdkClientException missing) {
-            // The SDK's message takes a page, because it describes every source.
-            LOG.log(Level.DEBUG, () -> redact(ExceptionMessages.describe(missing)));
             throw SdkClientException.create(
                     "no source gave credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY,"
-                            + " or AWS_PROFILE, or check the role of the pod or host");
+                            + " or correct one of these: "
+                            + missing.getMessage());
         }
     }
 
@@ -210,13 +272,20 @@ final class S3Connection implements AutoCloseable {
             }
             return new ErrorResponse(message(action, cause), response.statusCode(), code);
         }
-        return noResponse(action, ExceptionMessages.describe(thrown));
+        String cause = ExceptionMessages.describe(thrown);
+        if (Throwables.getCausalChain(thrown).stream()
+                .anyMatch(CertificateException.class::isInstance)) {
+            return new Misconfigured(
+                    noResponse(action, cause + "; for a private CA, set AWS_CA_BUNDLE"));
+        }
+        return ExceptionMessages.root(thrown) instanceof IllegalArgumentException
+                ? new Misconfigured(noResponse(action, cause))
+                : new IOException(noResponse(action, cause));
     }
 
-    private IOException noResponse(String action, String cause) {
+    private String noResponse(String action, String cause) {
         String server = lastServer;
-        return new IOException(
-                message(action, server == null ? cause : cause + " (server " + server + ")"));
+        return message(action, server == null ? cause : cause + " (server " + server + ")");
     }
 
     private String message(String action, String cause) {

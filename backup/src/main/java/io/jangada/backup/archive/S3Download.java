@@ -4,11 +4,13 @@ import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.Objects;
 
-/** The bytes of an object. It fails if they end early, whatever the HTTP client checks. */
-final class S3Download extends InputStream {
+/**
+ * The bytes of an object from an offset on. It fails if they end early, whatever the HTTP client
+ * checks.
+ */
+final class S3Download extends BulkInputStream {
     private final S3Connection connection;
     private final String action;
     private final ResponseInputStream<GetObjectResponse> body;
@@ -16,24 +18,35 @@ final class S3Download extends InputStream {
     /** Zero for a response in chunks, whose end the HTTP client does check. */
     private final long expectedBytes;
 
+    /** The bytes before the offset, from a server that ignores ranges. */
+    private final long unwantedBytes;
+
     private long receivedBytes;
 
     S3Download(
-            S3Connection connection, String action, ResponseInputStream<GetObjectResponse> body) {
+            S3Connection connection,
+            String action,
+            ResponseInputStream<GetObjectResponse> body,
+            long offset) {
         this.connection = connection;
         this.action = action;
         this.body = body;
         this.expectedBytes = Objects.requireNonNullElse(body.response().contentLength(), 0L);
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return readNBytes(one, 0, 1) == 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        this.unwantedBytes = body.response().sdkHttpResponse().statusCode() == 206 ? 0 : offset;
     }
 
     @Override
     public int read(byte[] into, int offset, int length) throws IOException {
+        while (receivedBytes < unwantedBytes) {
+            byte[] discarded = new byte[(int) Math.min(unwantedBytes - receivedBytes, 8 << 10)];
+            if (receive(discarded, 0, discarded.length) < 0) {
+                throw new IOException("cannot " + action + ": the file has become shorter");
+            }
+        }
+        return receive(into, offset, length);
+    }
+
+    private int receive(byte[] into, int offset, int length) throws IOException {
         int count;
         try {
             count = body.read(into, offset, length);

@@ -13,6 +13,7 @@ import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.System.Logger.Level;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +22,7 @@ import java.util.regex.Pattern;
 
 /** A target under a prefix of an S3 bucket. */
 final class S3Target implements BackupTarget {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final System.Logger LOG = System.getLogger(S3Target.class.getName());
     private static final int PAGE_KEYS = 1000;
     private static final Duration ABANDONED_AFTER = Duration.ofDays(1);
 
@@ -35,8 +36,12 @@ final class S3Target implements BackupTarget {
     private final S3Connection connection;
     private final int pageKeys;
 
-    S3Target(S3Location location) {
-        this(location, new S3Connection(new S3Connection.Sources() {}, TIMEOUT), PAGE_KEYS);
+    S3Target(S3Location location, S3Settings settings, TargetRetries retries) {
+        this(
+                location,
+                new S3Connection(
+                        new S3Connection.Sources() {}, settings, S3HttpService.TIMEOUT, retries),
+                PAGE_KEYS);
     }
 
     S3Target(S3Location location, S3Connection connection, int pageKeys) {
@@ -57,15 +62,13 @@ final class S3Target implements BackupTarget {
 
     @Override
     public InputStream read(String name) throws IOException {
-        String action = "read " + location.url(name);
         GetObjectRequest get =
                 GetObjectRequest.builder()
                         .bucket(location.bucket())
                         .key(location.key(name))
                         .build();
         try {
-            return new S3Download(
-                    connection, action, connection.call(action, s3 -> s3.getObject(get)));
+            return connection.download(location.url(name), get);
         } catch (ErrorResponse error) {
             if (error.code.equals(NO_SUCH_KEY)) {
                 throw new NoSuchFileException(location.url(name));
@@ -138,9 +141,7 @@ final class S3Target implements BackupTarget {
             abortUploadsBefore(Instant.now().minus(ABANDONED_AFTER));
         } catch (ErrorResponse error) {
             // Without the permission or the feature, this is left to the bucket's lifecycle rules.
-            if (error.status != 403 && error.status != 501) {
-                throw error;
-            }
+            LOG.log(Level.DEBUG, error.getMessage());
         }
     }
 
@@ -154,7 +155,7 @@ final class S3Target implements BackupTarget {
         while (true) {
             ListMultipartUploadsRequest request = next.build();
             ListMultipartUploadsResponse page =
-                    connection.call(action, s3 -> s3.listMultipartUploads(request));
+                    connection.callOptional(action, s3 -> s3.listMultipartUploads(request));
             for (MultipartUpload upload : page.uploads()) {
                 if (isOwn(upload.key())
                         && upload.initiated() != null
@@ -186,13 +187,12 @@ final class S3Target implements BackupTarget {
                         .uploadId(upload.uploadId())
                         .build();
         try {
-            connection.call(
+            connection.callOptional(
                     "abort an unfinished upload in " + location,
                     s3 -> s3.abortMultipartUpload(abort));
         } catch (ErrorResponse error) {
-            if (!error.code.equals("NoSuchUpload")) {
-                throw error;
-            }
+            // Another member may have been faster, and the other uploads can still be aborted.
+            LOG.log(Level.DEBUG, error.getMessage());
         }
     }
 

@@ -36,9 +36,6 @@ final class S3Upload extends OutputStream {
     /** A server may take minutes to join the parts, and sends white space meanwhile. */
     private static final Duration COMPLETE_DEADLINE = Duration.ofMinutes(10);
 
-    /** Short, because an abort delays the report of the failure that has caused it. */
-    private static final Duration ABORT_DEADLINE = Duration.ofSeconds(5);
-
     private final S3Connection connection;
     private final String bucket;
     private final String key;
@@ -117,7 +114,13 @@ final class S3Upload extends OutputStream {
         }
         if (uploadId == null) {
             PutObjectRequest put =
-                    PutObjectRequest.builder().bucket(bucket).key(key).contentMD5(md5()).build();
+                    PutObjectRequest.builder()
+                            .bucket(bucket)
+                            .key(key)
+                            .serverSideEncryption(connection.settings().encryption())
+                            .ssekmsKeyId(connection.settings().kmsKeyId())
+                            .contentMD5(md5())
+                            .build();
             RequestBody body = body();
             connection.call(action, s3 -> s3.putObject(put, body));
             return;
@@ -136,7 +139,12 @@ final class S3Upload extends OutputStream {
     private void uploadPart() throws IOException {
         if (uploadId == null) {
             CreateMultipartUploadRequest create =
-                    CreateMultipartUploadRequest.builder().bucket(bucket).key(key).build();
+                    CreateMultipartUploadRequest.builder()
+                            .bucket(bucket)
+                            .key(key)
+                            .serverSideEncryption(connection.settings().encryption())
+                            .ssekmsKeyId(connection.settings().kmsKeyId())
+                            .build();
             uploadId = connection.call(action, s3 -> s3.createMultipartUpload(create)).uploadId();
             if (uploadId == null) {
                 throw new IOException("cannot " + action + ": the server gave no upload ID");
@@ -181,7 +189,7 @@ final class S3Upload extends OutputStream {
                         .build();
         boolean wasInterrupted = Thread.interrupted();
         try {
-            connection.call(action, ABORT_DEADLINE, s3 -> s3.abortMultipartUpload(abort));
+            connection.callOptional(action, s3 -> s3.abortMultipartUpload(abort));
         } catch (IOException _) {
             // S3Target.discardAbandonedWrites frees the parts later.
         } finally {

@@ -69,6 +69,7 @@ record TimelineSelector(BackupTarget target, BackupSource source, ChangeSpool sp
         if (!byMember) {
             return null;
         }
+        TimelineKeyCheck.run(timeline);
         if (full == null) {
             return new Tail(timeline, null, null, 0);
         }

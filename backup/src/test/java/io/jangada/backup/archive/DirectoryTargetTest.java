@@ -8,10 +8,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 
 final class DirectoryTargetTest {
     @TempDir private Path folder;
@@ -62,9 +65,9 @@ final class DirectoryTargetTest {
         Path data = Files.createDirectories(folder.resolve("data/member")).resolve("..");
         Path mountPoint = Files.createDirectory(folder.resolve("mnt"));
         Path root = mountPoint.resolve("backup");
-        new DirectoryTarget(root, data, _ -> mountPoint).locate();
+        new DirectoryTarget(root, data, _ -> mountPoint, TargetRetries.NONE).locate();
 
-        BackupTarget unmounted = new DirectoryTarget(root, data, _ -> folder);
+        BackupTarget unmounted = new DirectoryTarget(root, data, _ -> folder, TargetRetries.NONE);
         assertThatIOException()
                 .isThrownBy(() -> unmounted.write("a/b", 0, _ -> {}))
                 .withMessageContaining(mountPoint + " is no longer mounted");
@@ -102,5 +105,32 @@ final class DirectoryTargetTest {
 
         assertThat(fresh).exists();
         assertThat(old).doesNotExist();
+    }
+
+    /** A link to itself fails with the same exception as a stale handle of NFS. */
+    @Test
+    void readsAndListsAfterATransientError() throws IOException {
+        Path root = folder.resolve("root");
+        Path real = Files.createDirectory(folder.resolve("real"));
+        Files.writeString(real.resolve("file"), "text");
+        Files.createSymbolicLink(root, root);
+        BackupTarget target =
+                BackupTargets.openForTool(
+                        root.toString(),
+                        BackupKeys.NONE,
+                        _ ->
+                                assertThat(
+                                                root.toFile().delete()
+                                                        && real.toFile().renameTo(root.toFile()))
+                                        .isTrue());
+        try (InputStream in = target.read("file")) {
+            assertThat(in).hasContent("text");
+        }
+
+        Files.move(root, real);
+        Files.createSymbolicLink(root, root);
+        List<String> names = new ArrayList<>();
+        target.list("", names::add);
+        assertThat(names).containsExactly("file");
     }
 }

@@ -15,6 +15,9 @@ import io.jangada.testing.backup.AwsSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -27,13 +30,17 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The S3 target against a scripted server, for what a real one does not do on request. */
 final class S3FaultsTest {
@@ -42,6 +49,7 @@ final class S3FaultsTest {
     private static final S3Connection.Sources STANDARD = new S3Connection.Sources() {};
 
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final List<String> warnings = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Boolean> testEnded = new CompletableFuture<>();
     private final ExecutorService handlers = Executors.newCachedThreadPool();
     private volatile HttpHandler script = exchange -> respond(exchange, 500, "");
@@ -63,7 +71,7 @@ final class S3FaultsTest {
                 });
         server.start();
         settings = new AwsSettings("http://127.0.0.1:" + port);
-        target = new S3Target(LOCATION);
+        target = new S3Target(LOCATION, S3Settings.of(Map.of()), TargetRetries.NONE);
     }
 
     @AfterEach
@@ -88,7 +96,12 @@ final class S3FaultsTest {
     }
 
     private void reopen(S3Connection.Sources sources, Duration timeout) {
-        target = new S3Target(LOCATION, new S3Connection(sources, timeout), 1000);
+        target =
+                new S3Target(
+                        LOCATION,
+                        new S3Connection(
+                                sources, S3Settings.of(Map.of()), timeout, TargetRetries.NONE),
+                        1000);
     }
 
     private void list() throws IOException {
@@ -216,16 +229,24 @@ final class S3FaultsTest {
                 new S3Connection.Sources() {
                     @Override
                     public AwsCredentialsProvider credentials() {
-                        return () -> {
-                            throw SdkClientException.create("none");
-                        };
+                        return new S3CredentialChain(
+                                failing("profile", "none"), failing("role", "denied"));
                     }
                 },
                 Duration.ofMinutes(1));
         assertThatIOException()
                 .isThrownBy(this::list)
-                .withMessageContaining("set AWS_ACCESS_KEY_ID");
+                .withMessageContainingAll(
+                        "set AWS_ACCESS_KEY_ID", "[profile: failed: none] [role: failed: denied]");
         assertThat(requests).isEmpty();
+    }
+
+    private static S3CredentialChain.Source failing(String name, String cause) {
+        return new S3CredentialChain.Source(
+                name,
+                () -> {
+                    throw SdkClientException.create("failed", new IOException(cause));
+                });
     }
 
     private static String upload(String name, int hoursOld) {
@@ -261,10 +282,131 @@ final class S3FaultsTest {
     }
 
     @Test
-    void discardingToleratesOnlyADeniedPermission() throws IOException {
+    void discardingToleratesAnyRefusal() throws IOException {
         script = exchange -> respond(exchange, 403, error("AccessDenied", "no"));
         target.discardAbandonedWrites();
-        script = exchange -> respond(exchange, 404, error("NoSuchBucket", "no"));
-        assertThatIOException().isThrownBy(target::discardAbandonedWrites);
+        script = exchange -> respond(exchange, 404, error("NoSuchUpload", "no"));
+        target.discardAbandonedWrites();
+        assertThat(requests).hasSize(2);
+    }
+
+    private void retryFor(Duration timeout) {
+        target =
+                new S3Target(
+                        LOCATION,
+                        S3Settings.of(Map.of()),
+                        new TargetRetries(timeout, timeout, warnings::add));
+    }
+
+    /** Closes the connection after {@code sent} bytes, unless the body is shorter. */
+    private static void respondInPart(HttpExchange exchange, int status, String body, int sent)
+            throws IOException {
+        exchange.sendResponseHeaders(status, body.length());
+        exchange.getResponseBody().write(body.getBytes(UTF_8), 0, Math.min(sent, body.length()));
+        exchange.getResponseBody().flush();
+        if (sent < body.length()) {
+            throw new IOException("closes the connection");
+        }
+        exchange.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void downloadContinuesWhereItBrokeOff(boolean servesRanges) throws IOException {
+        retryFor(Duration.ofMinutes(1));
+        script =
+                exchange -> {
+                    String range = exchange.getRequestHeaders().getFirst("Range");
+                    int offset = range == null ? 0 : Integer.parseInt(range.replaceAll("\\D", ""));
+                    int first = servesRanges ? offset : 0;
+                    respondInPart(
+                            exchange,
+                            first > 0 ? 206 : 200,
+                            "0123456789".substring(first),
+                            offset - first + 4);
+                };
+        assertThat(target.read("file")).hasContent("0123456789");
+        assertThat(requests).hasSize(3);
+    }
+
+    @Test
+    void downloadDoesNotMixTwoVersions() {
+        retryFor(Duration.ofMinutes(1));
+        script =
+                exchange -> {
+                    exchange.getResponseHeaders().add("ETag", "v" + requests.size());
+                    respondInPart(exchange, 200, "0123456789", 5 * requests.size());
+                };
+        assertThatIOException()
+                .isThrownBy(() -> target.read("file").readAllBytes())
+                .withMessageContaining("was replaced");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"503, 1000", "200, 40", "200, 0"})
+    void listingRepeatsOnlyTheFailedPage(int status, int sent) throws IOException {
+        retryFor(Duration.ofMinutes(1));
+        String page =
+                "<R><IsTruncated>%b</IsTruncated><Contents><Key>p/%s</Key></Contents><NextContinuationToken>t</NextContinuationToken></R>";
+        script =
+                exchange -> {
+                    if (!exchange.getRequestURI().getQuery().contains("continuation-token")) {
+                        respond(exchange, 200, page.formatted(true, "a"));
+                    } else if (warnings.isEmpty()) {
+                        respondInPart(exchange, status, page.formatted(false, "b"), sent);
+                    } else {
+                        respond(exchange, 200, page.formatted(false, "b"));
+                    }
+                };
+        List<String> names = new ArrayList<>();
+        target.list("", names::add);
+        assertThat(names).containsExactly("a", "b");
+    }
+
+    @Test
+    void givesUpAtOnceOnARefusalAndLaterOnAnOutage() {
+        retryFor(Duration.ofMillis(1));
+        script = exchange -> respond(exchange, 403, error("AccessDenied", "no"));
+        assertThatIOException().isThrownBy(this::list);
+        assertThat(warnings).isEmpty();
+        script = exchange -> respond(exchange, 500, "");
+        assertThatIOException().isThrownBy(this::list).withMessageContaining("HTTP 500");
+        assertThat(warnings).hasSize(1);
+    }
+
+    @Test
+    void appliesTheProxyTheAddressingAndServerSideEncryption() throws IOException {
+        int port = server.getAddress().getPort();
+        settings = new AwsSettings("http://localhost:" + port);
+        Map<String, String> environment =
+                Map.of(
+                        "HTTP_PROXY",
+                        "http://u:p%40@127.0.0.1:" + port,
+                        "JANGADA_S3_ADDRESSING",
+                        "virtual",
+                        "JANGADA_S3_SSE",
+                        "aws:kms",
+                        "JANGADA_S3_SSE_KMS_KEY_ID",
+                        "mine");
+        target = new S3Target(LOCATION, S3Settings.of(environment), TargetRetries.NONE);
+        List<String> headers = new CopyOnWriteArrayList<>();
+        script =
+                exchange -> {
+                    exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
+                    headers.add(
+                            Stream.of(
+                                            "Proxy-Authorization",
+                                            "x-amz-server-side-encryption",
+                                            "x-amz-server-side-encryption-aws-kms-key-id")
+                                    .map(name ->
+                                            String.valueOf(
+                                                    exchange.getRequestHeaders().getFirst(name)))
+                                    .collect(Collectors.joining(" ")));
+                    respond(exchange, 200, "<Result><UploadId>u</UploadId></Result>");
+                };
+        target.write("small", 1, out -> out.write(0));
+        target.write("large", 6 << 20, out -> out.write(new byte[6 << 20]));
+        assertThat(requests).startsWith("PUT http://bucket.localhost:" + port + "/p/small");
+        assertThat(headers.subList(0, 2)).containsOnly("Basic dTpwQA== aws:kms mine");
     }
 }

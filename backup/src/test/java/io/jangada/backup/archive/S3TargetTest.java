@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 
 /** The S3 target against a real server. */
@@ -49,13 +50,17 @@ final class S3TargetTest {
     void open(TestInfo test) {
         settings = new AwsSettings(server.endpoint());
         prefix = test.getTestMethod().orElseThrow().getName() + " é+/";
-        target = BackupTargets.open("s3://" + SeaweedFs.BUCKET + "/" + prefix, null);
+        target = targetAt("s3://" + SeaweedFs.BUCKET + "/" + prefix);
     }
 
     @AfterEach
     void close() {
         target.close();
         settings.close();
+    }
+
+    private static BackupTarget targetAt(String url) {
+        return new S3Target(S3Location.parse(url), S3Settings.of(Map.of()), TargetRetries.NONE);
     }
 
     private static byte[] random(int size) {
@@ -111,13 +116,17 @@ final class S3TargetTest {
         try (BackupTarget paged =
                 new S3Target(
                         new S3Location(SeaweedFs.BUCKET, prefix),
-                        new S3Connection(new S3Connection.Sources() {}, Duration.ofMinutes(1)),
+                        new S3Connection(
+                                new S3Connection.Sources() {},
+                                S3Settings.of(Map.of()),
+                                Duration.ofMinutes(1),
+                                TargetRetries.NONE),
                         2)) {
             assertThat(list(paged, "t/")).containsExactlyInAnyOrder("a", "b", "c", "d", "f", "g");
             assertThat(list(paged, "")).containsExactlyInAnyOrder("t", "tt");
             assertThat(list(paged, "absent/")).isEmpty();
         }
-        try (BackupTarget whole = BackupTargets.open("s3://" + SeaweedFs.BUCKET, null)) {
+        try (BackupTarget whole = targetAt("s3://" + SeaweedFs.BUCKET)) {
             assertThat(list(whole, "")).contains(prefix.replace("/", ""));
         }
     }
@@ -172,7 +181,7 @@ final class S3TargetTest {
 
     @Test
     void missingBucketIsNeitherAnEmptyFolderNorAMissingFile() {
-        try (BackupTarget absent = BackupTargets.open("s3://absent/a", null)) {
+        try (BackupTarget absent = targetAt("s3://absent/a")) {
             assertThatIOException()
                     .isThrownBy(() -> list(absent, ""))
                     .withMessageContaining("NoSuchBucket");

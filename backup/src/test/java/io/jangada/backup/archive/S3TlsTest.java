@@ -29,6 +29,8 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -42,8 +44,13 @@ final class S3TlsTest {
 
     private final CompletableFuture<Boolean> testEnded = new CompletableFuture<>();
     private final AtomicInteger runningUploads = new AtomicInteger();
+    private final Map<String, String> environment = new HashMap<>();
     private final S3Connection connection =
-            new S3Connection(new S3Connection.Sources() {}, Duration.ofHours(1));
+            new S3Connection(
+                    new S3Connection.Sources() {},
+                    S3Settings.of(environment),
+                    Duration.ofHours(1),
+                    TargetRetries.NONE);
     private TestCertificates certificates;
     private HttpsServer server;
 
@@ -114,7 +121,7 @@ final class S3TlsTest {
     void refusesAnUnknownAuthority() {
         assertThatIOException()
                 .isThrownBy(this::delete)
-                .withMessageContaining("certification path");
+                .withMessageContainingAll("certification path", "AWS_CA_BUNDLE");
     }
 
     @Test
@@ -125,5 +132,15 @@ final class S3TlsTest {
                 .isThrownBy(() -> connection.call("write", Duration.ofSeconds(2), this::upload))
                 .withMessageStartingWith("cannot write: timed out after 2 s (server https://");
         Await.until("the upload's thread ends", () -> runningUploads.get() == 0);
+    }
+
+    @Test
+    void trustsTheCaFileOnceItIsReadable() throws IOException {
+        environment.put("AWS_CA_BUNDLE", certificates.file("absent.crt").toString());
+        assertThatIOException()
+                .isThrownBy(this::delete)
+                .withMessageContainingAll("AWS_CA_BUNDLE", "absent.crt");
+        environment.put("AWS_CA_BUNDLE", certificates.file("ca.crt").toString());
+        delete();
     }
 }

@@ -15,12 +15,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A member pays for the S3 client and for OpenTelemetry only if it is configured to use them. */
+/** A member pays for the S3 client, Tink and OpenTelemetry only if it is configured to use them. */
 final class OptionalLibrariesIT {
     @TempDir private Path folder;
 
     @Test
-    void backupToADirectoryLoadsNeitherLibrary() throws IOException {
+    void backupToADirectoryLoadsNoneOfThem() throws IOException {
         Path classes = folder.resolve("classes");
         EndToEndCluster cluster =
                 EndToEndCluster.single("--backup-to", "" + folder.resolve("backup"));
@@ -42,7 +42,9 @@ final class OptionalLibrariesIT {
         assertThat(Files.readAllLines(classes))
                 .anyMatch(line -> line.contains("archive.DirectoryTarget "))
                 .filteredOn(line ->
-                        line.contains("software.amazon.") || line.contains("io.opentelemetry."))
+                        line.contains("software.amazon.")
+                                || line.contains("crypto.tink.")
+                                || line.contains("io.opentelemetry."))
                 .isEmpty();
     }
 }

@@ -30,7 +30,8 @@ final class RevertFromBackupIT {
     @Test
     void revertsCompactedKeysFromAContinuousBackupAndFromFiles() throws Exception {
         Path target = Files.createDirectory(folder.resolve("target"));
-        EndToEndCluster member = EndToEndCluster.single("--backup-to=" + target);
+        Files.writeString(folder.resolve("keys"), "01".repeat(32));
+        EndToEndCluster member = EndToEndCluster.single("--backup-to=" + target, keyFlag());
         try {
             member.startAll();
             Client client = member.client();
@@ -77,6 +78,10 @@ final class RevertFromBackupIT {
         }
     }
 
+    private String keyFlag() {
+        return "--backup-key-file=" + folder.resolve("keys");
+    }
+
     private void awaitBackup(Path target, long revision) {
         Await.sparingly(
                 "revision " + revision + " in the backup",
@@ -87,6 +92,7 @@ final class RevertFromBackupIT {
                                                         folder,
                                                         "backup",
                                                         "list",
+                                                        keyFlag(),
                                                         "--from=" + target)
                                                 .out())
                                 .results()
@@ -132,6 +138,7 @@ final class RevertFromBackupIT {
                                 "revert",
                                 "--prefix=p/",
                                 "--yes",
+                                keyFlag(),
                                 "--from=" + backup));
         command.addAll(List.of(flags));
         ExitResult result = TestProcess.run(folder, command);

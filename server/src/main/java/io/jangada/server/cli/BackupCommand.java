@@ -1,7 +1,9 @@
 package io.jangada.server.cli;
 
+import io.jangada.backup.archive.MissingKeyException;
 import io.jangada.backup.archive.RestorePoint;
 import io.jangada.backup.archive.Timeline;
+import io.jangada.backup.archive.TimelineKeyCheck;
 import io.jangada.backup.archive.TimelineReport;
 import io.jangada.embedded.internal.offline.BackupRestorer;
 import io.jangada.server.config.StartupException;
@@ -13,6 +15,7 @@ import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 
 /** {@code jangada backup list|verify|export}: the tools for a continuous backup. */
@@ -36,7 +39,7 @@ public final class BackupCommand implements Callable<Integer> {
         throw new StartupException("backup needs a subcommand: list, verify or export");
     }
 
-    /** The flag of all subcommands. */
+    /** The flags of all subcommands. */
     static final class From {
         @Option(
                 names = "--from",
@@ -47,8 +50,10 @@ public final class BackupCommand implements Callable<Integer> {
                                 + " it.")
         private String location = "";
 
+        @Mixin private BackupKeyOption keys = new BackupKeyOption();
+
         BackupLocation open() throws StartupException {
-            return new BackupLocation(location);
+            return new BackupLocation(location, keys.read());
         }
     }
 
@@ -59,14 +64,21 @@ public final class BackupCommand implements Callable<Integer> {
     /** Returns whether no timeline has a defect. */
     private static boolean printReports(From from, Reporter reporter) throws StartupException {
         boolean intact = true;
+        StringJoiner missingKeys = new StringJoiner("\n");
         try (BackupLocation location = from.open()) {
             for (Timeline timeline : location.timelines()) {
                 try {
                     intact &= print(timeline, reporter.report(timeline));
+                    TimelineKeyCheck.run(timeline);
+                } catch (MissingKeyException missing) {
+                    missingKeys.add(missing.getMessage()); // Other timelines may have other keys.
                 } catch (IOException failed) {
                     throw new StartupException("cannot read " + timeline, failed);
                 }
             }
+        }
+        if (missingKeys.length() > 0) {
+            throw new StartupException(missingKeys.toString());
         }
         return intact;
     }

@@ -1,6 +1,7 @@
 package io.jangada.server.cli;
 
 import io.jangada.backup.StoreBackupHeader;
+import io.jangada.backup.archive.BackupKeys;
 import io.jangada.backup.archive.BackupTarget;
 import io.jangada.backup.archive.BackupTargets;
 import io.jangada.backup.archive.Moment;
@@ -37,9 +38,9 @@ final class BackupLocation implements AutoCloseable {
 
     private final BackupTarget target;
 
-    BackupLocation(String location) throws StartupException {
+    BackupLocation(String location, BackupKeys keys) throws StartupException {
         try {
-            target = BackupTargets.open(location, null);
+            target = BackupTargets.openForTool(location, keys, BackupLocation::warn);
         } catch (IllegalArgumentException malformed) {
             throw new StartupException("--from: " + malformed.getMessage());
         }

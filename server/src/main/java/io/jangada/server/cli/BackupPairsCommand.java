@@ -40,6 +40,7 @@ final class BackupPairsCommand implements Callable<Integer> {
     private String prefix = "";
 
     @Mixin private RestorePointOptions moment = new RestorePointOptions();
+    @Mixin private BackupKeyOption keys = new BackupKeyOption();
 
     @Override
     public Integer call() throws StartupException {
@@ -61,7 +62,7 @@ final class BackupPairsCommand implements Callable<Integer> {
 
     private void copyFromContinuousBackup(RestorePoint point, Span span, OutputStream out)
             throws StartupException, IOException {
-        try (BackupLocation location = new BackupLocation(from);
+        try (BackupLocation location = new BackupLocation(from, keys.read());
                 ScratchDirectory scratch =
                         ScratchDirectory.in(SnapshotCommand.temporaryDirectory(Path.of(".")))) {
             location.replay(
@@ -76,26 +77,37 @@ final class BackupPairsCommand implements Callable<Integer> {
         }
     }
 
-    private static void copyFromFile(Path file, RestorePoint point, Span span, OutputStream out)
-            throws StartupException, IOException {
+    private void copyFromFile(Path file, RestorePoint point, Span span, OutputStream out)
+            throws StartupException {
         if (point instanceof RestorePoint.AtTime && Files.exists(file)) {
             throw new StartupException(
                     "--to-time needs a continuous backup, but %s is a file, which records no times"
                             .formatted(file));
         }
         Path temporary = SnapshotCommand.temporaryDirectory(BackupRestorer.nearestExisting(file));
+        keys.withPlaintext(
+                file,
+                () -> ScratchDirectory.in(temporary),
+                plain -> copyFromPlaintext(plain, temporary, point, span, out));
+    }
+
+    private void copyFromPlaintext(
+            Path file, Path temporary, RestorePoint point, Span span, OutputStream out)
+            throws StartupException {
         try (RestoreSource backup = SnapshotCommand.read(file, HashCheck.IF_PRESENT, temporary)) {
             long revision =
                     point instanceof RestorePoint.AtRevision at ? at.revision() : backup.revision();
             if (revision > backup.revision()) {
                 throw new StartupException(
                         "%s ends at revision %d, before --to-revision %d"
-                                .formatted(file, backup.revision(), revision));
+                                .formatted(from, backup.revision(), revision));
             }
             long clusterId = backup instanceof BackupFile own ? own.header().clusterId() : 0;
             try (Image snapshot = backup.openSnapshot(_ -> {})) {
                 PrefixReader.copy(snapshot, span, new PairStream.Header(clusterId, revision), out);
             }
+        } catch (IOException failed) {
+            throw new StartupException("cannot read " + from, failed);
         }
     }
 }

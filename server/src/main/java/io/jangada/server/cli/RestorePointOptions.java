@@ -7,11 +7,22 @@ import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
 
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
+import java.time.DateTimeException;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The flags that choose a moment of a continuous backup. */
 final class RestorePointOptions {
+    /** The date, the time, and either UTC or an offset, after which Go prints the zone's name. */
+    private static final Pattern TIME =
+            Pattern.compile(
+                    "(?i)(\\S+?)(?:T| +)([\\d:.,]+) *"
+                            + "(?:Z|UTC|GMT|([+-][\\d:]+)(?: [A-Z]{3,5}| [+-]\\d+)?)");
+
     @Option(
             names = "--to-time",
             paramLabel = "TIME",
@@ -47,19 +58,22 @@ final class RestorePointOptions {
         return new RestorePoint.AtRevision(Long.parseLong(revision));
     }
 
-    /** Accepts a space for the T, as {@code date --rfc-3339} prints it. */
-    private static RestorePoint parseTime(String text) throws StartupException {
+    /** Accepts ISO 8601, also with the spaces that date, git and Go print. */
+    static RestorePoint parseTime(String text) throws StartupException {
+        Matcher parts = TIME.matcher(text.strip());
         try {
-            String iso =
-                    text.strip()
-                            .replaceFirst(" ", "T")
-                            .replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2");
-            return new RestorePoint.AtTime(OffsetDateTime.parse(iso).toInstant());
-        } catch (DateTimeParseException _) {
-            throw new StartupException(
-                    ("--to-time must be a date and a time with a zone, such as 2030-01-31T12:00:00Z"
-                                    + " or 2030-01-31T09:00:00-03:00, was \"%s\"")
-                            .formatted(text));
+            if (parts.matches()) {
+                LocalTime time = LocalTime.parse(parts.group(2).replace(',', '.'));
+                ZoneOffset zone = ZoneOffset.of(Objects.requireNonNullElse(parts.group(3), "Z"));
+                return new RestorePoint.AtTime(
+                        LocalDate.parse(parts.group(1)).atTime(time).toInstant(zone));
+            }
+        } catch (DateTimeException _) {
+            // Reported below.
         }
+        throw new StartupException(
+                ("--to-time must be a date and a time with a zone, such as 2030-01-31T12:00:00Z"
+                                + " or 2030-01-31T09:00:00-03:00, was \"%s\"")
+                        .formatted(text));
     }
 }

@@ -27,6 +27,7 @@ import picocli.CommandLine.Parameters;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -175,6 +176,7 @@ public final class SnapshotCommand implements Callable<Integer> {
             mixinStandardHelpOptions = true)
     static final class StatusCommand implements Callable<Integer> {
         @Mixin private BackupFileArgument argument = new BackupFileArgument();
+        @Mixin private BackupKeyOption keys = new BackupKeyOption();
 
         @Option(
                 names = {"-w", "--write-out"},
@@ -189,9 +191,14 @@ public final class SnapshotCommand implements Callable<Integer> {
                 throw new StartupException("unsupported output format");
             }
             Path temporary = temporaryDirectory(BackupRestorer.nearestExisting(file));
-            try (RestoreSource backup = read(file, HashCheck.IF_PRESENT, temporary)) {
-                System.out.print(BackupStatusFormatter.format(backup.status(), format));
-            }
+            keys.withPlaintext(
+                    file,
+                    () -> ScratchDirectory.in(temporary),
+                    plain -> {
+                        try (RestoreSource backup = read(plain, HashCheck.IF_PRESENT, temporary)) {
+                            System.out.print(BackupStatusFormatter.format(backup.status(), format));
+                        }
+                    });
             return 0;
         }
     }
@@ -216,6 +223,7 @@ public final class SnapshotCommand implements Callable<Integer> {
             mixinStandardHelpOptions = true)
     static final class RestoreCommand implements Callable<Integer> {
         @Mixin private BackupFileArgument argument = new BackupFileArgument();
+        @Mixin private BackupKeyOption keys = new BackupKeyOption();
 
         @Option(
                 names = "--from",
@@ -336,37 +344,40 @@ public final class SnapshotCommand implements Callable<Integer> {
                         "jangada: --wal-dir has no effect: the write-ahead log is in the data"
                                 + " directory");
             }
-            FileRestore restore =
+            BackupKeyOption.FileAction restore =
                     backup -> restoreFile(backup, directory, members, member, revisionBump);
-            if (file != null) {
-                restore.run(file);
-            } else {
-                replay(Objects.requireNonNull(from), directory, restore);
+            boolean existed = Files.exists(directory, LinkOption.NOFOLLOW_LINKS);
+            try {
+                if (file != null) {
+                    keys.withPlaintext(file, () -> createScratch(directory), restore);
+                } else {
+                    replay(Objects.requireNonNull(from), directory, restore);
+                }
+            } finally {
+                if (!existed) {
+                    directory.toFile().delete(); // It is empty only after a refusal.
+                }
             }
             return 0;
         }
 
-        private interface FileRestore {
-            void run(Path file) throws StartupException;
+        /** The data directory's disk is known to be large, and may hold plaintext. */
+        private static ScratchDirectory createScratch(Path directory) throws IOException {
+            return ScratchDirectory.at(
+                    directory.toAbsolutePath().resolve(ServerRestore.REPLAY_FOLDER));
         }
 
-        /** Turns the moment into a backup file, on the disk that is known to be large. */
-        private void replay(String location, Path directory, FileRestore restore)
+        /** Turns the moment into a backup file. */
+        private void replay(String location, Path directory, BackupKeyOption.FileAction restore)
                 throws StartupException {
             RestorePoint point = moment.point();
-            boolean existed = Files.exists(directory);
-            Path folder = directory.toAbsolutePath().resolve(ServerRestore.REPLAY_FOLDER);
-            try (BackupLocation backup = new BackupLocation(location);
-                    ScratchDirectory scratch = ScratchDirectory.at(folder)) {
+            try (BackupLocation backup = new BackupLocation(location, keys.read());
+                    ScratchDirectory scratch = createScratch(directory)) {
                 Path file = scratch.resolve("continuous-backup.db");
                 backup.export(point, scratch, file);
                 restore.run(file);
             } catch (IOException failed) {
                 throw new StartupException("cannot create data directory " + directory, failed);
-            } finally {
-                if (!existed) {
-                    directory.toFile().delete(); // It is empty only after a refusal.
-                }
             }
         }
 

@@ -1,10 +1,14 @@
 package io.jangada.server.config;
 
+import io.jangada.backup.archive.BackupKeys;
+import io.jangada.backup.archive.BackupTarget;
 import io.jangada.backup.archive.BackupTargets;
 import io.jangada.backup.archive.BackupUploader;
+import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -15,26 +19,56 @@ import java.util.List;
  * @param spoolBytesMax the disk space for changes that may have to be uploaded
  */
 public record ContinuousBackupConfig(
-        String target, BackupUploader.Schedule schedule, long spoolBytesMax) {
+        String target, BackupKeys keys, BackupUploader.Schedule schedule, long spoolBytesMax) {
 
     /** Returns null if no target is set. */
     static @Nullable ContinuousBackupConfig of(Flags flags, Path dataDir, List<String> warnings)
             throws StartupException {
+        String keyFile = flags.text(ServerFlags.BACKUP_KEY_FILE);
         ContinuousBackupConfig config =
                 new ContinuousBackupConfig(
                         flags.text(ServerFlags.BACKUP_TO),
+                        readKeys(keyFile),
                         new BackupUploader.Schedule(
                                 flags.get(ServerFlags.BACKUP_FULL_INTERVAL, warnings),
                                 flags.get(ServerFlags.BACKUP_RETENTION, warnings)),
                         flags.get(ServerFlags.BACKUP_SPOOL_BYTES, warnings));
+        if (!keyFile.isEmpty()) {
+            FilePermissionCheck.check(
+                    Path.of(keyFile), "600", flags.get(ServerFlags.SECURE), warnings);
+        }
         if (config.target.isEmpty()) {
+            if (!keyFile.isEmpty()) {
+                warnings.add("--backup-key-file has no effect without --backup-to");
+            }
             return null;
         }
         try {
-            BackupTargets.open(config.target, dataDir).close();
+            config.openTarget(dataDir).close();
         } catch (IllegalArgumentException malformed) {
             throw new StartupException(ServerFlags.BACKUP_TO + ": " + malformed.getMessage());
         }
+        if (!config.target.matches("(?s)(s3://|\\.{0,2}/).*")) {
+            warnings.add(
+                    "--backup-to names the local directory "
+                            + Path.of(config.target).toAbsolutePath());
+        }
         return config;
+    }
+
+    /** Reads the keys of {@code --backup-key-file}, which is empty if there are none. */
+    public static BackupKeys readKeys(String file) throws StartupException {
+        try {
+            return file.isEmpty()
+                    ? BackupKeys.NONE
+                    : BackupKeys.read(ServerConfig.path("backup-key-file", file));
+        } catch (IOException unusable) {
+            throw new StartupException(
+                    "--backup-key-file: " + ExceptionMessages.describe(unusable));
+        }
+    }
+
+    public BackupTarget openTarget(Path dataDir) {
+        return BackupTargets.openForMember(target, keys, dataDir);
     }
 }

@@ -95,12 +95,15 @@ public record FlagType<T>(String placeholder, Parser<T> parser) {
                 });
     }
 
-    /** A duration that is refused outside the bounds, which are whole seconds and whole hours. */
+    /**
+     * A duration that may have days. It is refused outside the bounds, which are whole seconds and
+     * whole hours.
+     */
     static FlagType<Duration> durationInRange(Duration min, Duration max) {
         return new FlagType<>(
                 TIME,
                 value -> {
-                    Duration given = value.duration();
+                    Duration given = value.durationWithDays();
                     if (given.compareTo(min) < 0 || given.compareTo(max) > 0) {
                         throw value.outOfRange(
                                 min.toSeconds() + "s", max.toHours() + "h", value.text());

@@ -1,9 +1,11 @@
 package io.jangada.server.config;
 
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * The text of one flag, with the conversions from which each {@link FlagType} is made. Errors and
@@ -74,6 +76,20 @@ record FlagValue(Flag<?> flag, String text, List<String> warnings) {
     Duration duration() throws StartupException {
         return GoSyntax.duration(text)
                 .orElseThrow(() -> malformed(text, "not a duration such as 5s or 10m"));
+    }
+
+    /** Also accepts leading days of 24 hours, which Go's syntax lacks. */
+    Duration durationWithDays() throws StartupException {
+        String inHours =
+                Pattern.compile("^(\\d{1,9}(?:\\.\\d{1,9})?)d")
+                        .matcher(text)
+                        .replaceFirst(days ->
+                                new BigDecimal(days.group(1))
+                                                .multiply(BigDecimal.valueOf(24))
+                                                .toPlainString()
+                                        + "h");
+        return GoSyntax.duration(inHours)
+                .orElseThrow(() -> malformed(text, "not a duration such as 90m, 12h or 7d"));
     }
 
     /** Raises {@code given} to {@code min}, or returns zero if it is not positive. */

@@ -306,6 +306,11 @@ public final class ServerFlags {
                     .help(
                             "Keep a full backup and the changes since in this place. Give every"
                                     + " member the same one. Not in etcd.");
+    public static final Flag<String> BACKUP_KEY_FILE =
+            BACKUP.flag("backup-key-file", FILE)
+                    .help(
+                            "Encrypt the continuous backup with the first key in this file. Its"
+                                    + " other keys only decrypt. Not in etcd.");
     public static final Flag<Duration> BACKUP_RETENTION =
             BACKUP.flag(
                             "backup-retention",

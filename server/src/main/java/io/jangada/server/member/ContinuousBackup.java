@@ -1,7 +1,6 @@
 package io.jangada.server.member;
 
 import io.jangada.backup.archive.BackupStatus;
-import io.jangada.backup.archive.BackupTargets;
 import io.jangada.backup.archive.BackupUploader;
 import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.embedded.internal.host.Host;
@@ -64,7 +63,7 @@ final class ContinuousBackup implements AutoCloseable {
             ReplicaBackupSource source) {
         uploader =
                 new BackupUploader(
-                        BackupTargets.open(config.target(), dataDir),
+                        config.openTarget(dataDir),
                         source,
                         spool,
                         config.schedule(),

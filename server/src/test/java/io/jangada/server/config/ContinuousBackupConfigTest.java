@@ -3,6 +3,7 @@ package io.jangada.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.backup.archive.BackupKeys;
 import io.jangada.backup.archive.BackupUploader.Schedule;
 import io.jangada.server.datadir.ConfigLoader;
 
@@ -25,13 +26,14 @@ final class ContinuousBackupConfigTest {
         assertThat(
                         load(
                                         "--backup-to=/mnt/b",
-                                        "--backup-retention=48h",
+                                        "--backup-retention=1.5d12h",
                                         "--backup-full-interval=90m",
                                         "--backup-spool-bytes=2000000")
                                 .continuousBackup())
                 .isEqualTo(
                         new ContinuousBackupConfig(
                                 "/mnt/b",
+                                BackupKeys.NONE,
                                 new Schedule(Duration.ofMinutes(90), Duration.ofDays(2)),
                                 2_000_000));
     }
@@ -40,6 +42,8 @@ final class ContinuousBackupConfigTest {
     @CsvSource({
         "--backup-to=gs://bucket, neither a directory nor s3",
         "--backup-to=default.jangada/backup, inside the data directory",
+        "--backup-key-file=absent, --backup-key-file: absent: no such file",
+        "--backup-retention=7days, 12h or 7d",
         "--backup-retention=0s, backup-retention",
         "--backup-full-interval=-1h, backup-full-interval",
         "--backup-spool-bytes=1, backup-spool-bytes"

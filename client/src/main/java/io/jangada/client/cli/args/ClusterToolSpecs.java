@@ -75,23 +75,27 @@ final class ClusterToolSpecs {
                                 + " have changed since the base revision, and keys whose lease is"
                                 + " gone. With --yes, exits with 2 if it has skipped any.");
         root.requireFullName(revert);
-        revert.addString("--prefix", "Revert the keys with this prefix (required).", "<text>");
+        revert.addSelector("--prefix", "Revert the keys with this prefix (required).", "<text>");
         revert.addBoolean("--all-keys", "Revert the whole store, in place of --prefix.");
-        revert.addString(
+        revert.addSelector(
                 "--to-revision",
                 "Go back to this revision (required; with --from, default: the backup's newest).",
                 "<n>");
-        revert.addString(
+        revert.addSelector(
                 "--from",
                 "Read a backup file, or the directory or s3://BUCKET/PREFIX of --backup-to"
                         + " (default: the store's history).",
                 "<backup>");
-        revert.addString(
+        revert.addSelector(
+                "--backup-key-file",
+                "Decrypt the backup with the keys in this file (default: none).",
+                "<file>");
+        revert.addSelector(
                 "--to-time",
                 "Go back to this time of a continuous backup, such as 2030-01-31T12:00:00Z"
                         + " (default: use --to-revision).",
                 "<time>");
-        revert.addString(
+        revert.addSelector(
                 "--base-revision",
                 "Compute the difference from this revision, which a preview prints (default: the"
                         + " current one).",

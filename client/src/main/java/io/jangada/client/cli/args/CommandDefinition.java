@@ -61,6 +61,10 @@ record CommandDefinition(
         addFlag(new FlagDefinition(List.of(flag), ValueType.STRING, label, help));
     }
 
+    void addSelector(String flag, String help, String label) {
+        addFlag(new FlagDefinition(List.of(flag), ValueType.SELECTOR, label, help));
+    }
+
     /** The launcher runs these subcommands elsewhere, but they make an abbreviation ambiguous. */
     void addLauncherCommands(String... names) {
         launcherCommands.addAll(List.of(names));

@@ -200,9 +200,22 @@ public final class CommandParser {
                 switch (flag.type()) {
                     case BOOLEAN -> parseBoolean(flag, text);
                     case STRING -> text;
+                    case SELECTOR -> requireOnlyValue(flag, text);
                     case LIST -> withItems(flag, text);
                 };
         values.put(flag.longName(), value);
+    }
+
+    private String requireOnlyValue(FlagDefinition flag, String text) {
+        if (values.get(flag.longName()) instanceof String earlier && !earlier.equals(text)) {
+            throw syntaxError(
+                    "%s takes one value, but was given both %s and %s"
+                            .formatted(
+                                    flag.longName(),
+                                    ByteText.quote(earlier),
+                                    ByteText.quote(text)));
+        }
+        return text;
     }
 
     private List<Object> withItems(FlagDefinition flag, String text) {

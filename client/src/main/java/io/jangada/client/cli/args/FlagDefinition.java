@@ -14,6 +14,8 @@ record FlagDefinition(List<String> names, ValueType type, String label, String d
     enum ValueType {
         BOOLEAN,
         STRING,
+        /** A string that selects what a command changes, so a second value is refused. */
+        SELECTOR,
         /** Comma-separated strings. Repeating the flag adds to the list. */
         LIST
     }

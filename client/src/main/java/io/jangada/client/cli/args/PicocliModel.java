@@ -117,7 +117,7 @@ public final class PicocliModel {
         }
         return switch (flag.type()) {
             case BOOLEAN -> option.type(boolean.class);
-            case STRING -> option.type(String.class);
+            case STRING, SELECTOR -> option.type(String.class);
             case LIST ->
                     option.type(List.class)
                             .auxiliaryTypes(String.class)

@@ -39,6 +39,9 @@ final class BackupPairs implements PairSource, AutoCloseable {
         }
         List<String> command = new ArrayList<>(List.of(launcher, "backup", "pairs"));
         command.add("--from=" + ByteText.decode(from));
+        if (options.keyFile() != null) {
+            command.add("--backup-key-file=" + ByteText.decode(options.keyFile()));
+        }
         if (!options.prefix().isEmpty()) {
             command.add("--prefix-hex=" + HexFormat.of().formatHex(options.prefix().toByteArray()));
         }

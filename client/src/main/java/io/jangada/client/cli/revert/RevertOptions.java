@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 record RevertOptions(
         ByteString prefix,
         @Nullable String from,
+        @Nullable String keyFile,
         long toRevision,
         @Nullable String toTime,
         long baseRevision,
@@ -39,6 +40,7 @@ record RevertOptions(
                 new RevertOptions(
                         parsePrefix(flags),
                         optionalText(flags, "--from"),
+                        optionalText(flags, "--backup-key-file"),
                         positive(flags, "--to-revision", 0),
                         optionalText(flags, "--to-time"),
                         positive(flags, "--base-revision", 0),
@@ -53,6 +55,9 @@ record RevertOptions(
             throw new CommandException(
                     "--to-time needs --from with a continuous backup; the store's history has no"
                             + " times");
+        }
+        if (options.from == null && options.keyFile != null) {
+            throw new CommandException("--backup-key-file needs --from");
         }
         if (options.from == null && options.toRevision == 0) {
             throw new CommandException("revert needs --to-revision, or --from with a backup");

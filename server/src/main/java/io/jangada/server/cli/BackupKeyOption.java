@@ -1,0 +1,53 @@
+package io.jangada.server.cli;
+
+import io.jangada.backup.archive.BackupKeys;
+import io.jangada.server.config.ContinuousBackupConfig;
+import io.jangada.server.config.StartupException;
+
+import picocli.CommandLine.Option;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The {@code --backup-key-file} of every tool that reads a backup. */
+final class BackupKeyOption {
+    interface FileAction {
+        void run(Path file) throws StartupException;
+    }
+
+    interface ScratchFactory {
+        ScratchDirectory create() throws IOException;
+    }
+
+    @Option(
+            names = "--backup-key-file",
+            paramLabel = "FILE",
+            description = "Keys of an encrypted continuous backup, as the members have them.")
+    private String keyFile = "";
+
+    BackupKeys read() throws StartupException {
+        return ContinuousBackupConfig.readKeys(keyFile);
+    }
+
+    /** Runs {@code action} on a backup file, or on a decrypted copy if it is encrypted. */
+    void withPlaintext(Path file, ScratchFactory scratchFactory, FileAction action)
+            throws StartupException {
+        BackupKeys keys = read();
+        try {
+            if (!Files.isReadable(file) || !BackupKeys.isEncrypted(file)) {
+                action.run(file);
+                return;
+            }
+            try (InputStream plaintext = keys.decrypt(Files.newInputStream(file), "it");
+                    ScratchDirectory scratch = scratchFactory.create()) {
+                Path copy = scratch.resolve(String.valueOf(file.getFileName()));
+                Files.copy(plaintext, copy);
+                action.run(copy);
+            }
+        } catch (IOException failed) {
+            throw new StartupException("cannot read " + file, failed);
+        }
+    }
+}
