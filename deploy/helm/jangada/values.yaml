@@ -16,7 +16,7 @@ replicas: 3
 # Set it before you change replicas, and then leave it.
 initialReplicas: null
 
-# DNS domain of the Kubernetes cluster. It cannot be changed after the installation.
+# DNS domain of the Kubernetes cluster. It can be corrected until the members have founded their cluster.
 clusterDomain: cluster.local
 
 # With "new", the pods found a cluster once, at the installation. With "existing" they never do. Changing it restarts no pod.
@@ -43,7 +43,7 @@ resources:
   limits:
     memory: 1Gi
 
-# Each member's volume. Kubernetes refuses to change these after the installation.
+# Each member's volume. Kubernetes refuses to change these; docs/containers.md has the steps for growing a volume.
 persistence:
   size: 8Gi
   # The default is the cluster's default class.
@@ -51,7 +51,7 @@ persistence:
 
 tls:
   # Secret with ca.crt, tls.crt and tls.key of the members. Setting it makes clients and peers use TLS with certificates.
-  # TLS cannot be turned on or off after the installation.
+  # TLS cannot be turned on or off once the cluster is founded.
   secretName: ""
   # Secret with ca.crt, tls.crt and tls.key of the client "root". Backups need it, and "kubectl exec POD -- jangada" uses it.
   clientSecretName: ""
@@ -76,9 +76,26 @@ podSecurityContext:
 nodeSelector: {}
 tolerations: []
 
+# For all objects and pods, except the members' claims.
+commonLabels: {}
+
 # For the members' pods.
+podLabels: {}
 podAnnotations: {}
 priorityClassName: ""
+
+# For all containers of the members' pods, in the syntax of Kubernetes, such as [{name: HTTPS_PROXY, value: "http://proxy:3128"}].
+extraEnv: []
+extraVolumes: []
+extraVolumeMounts: []
+
+# Each probe takes initialDelaySeconds and the keys whose defaults stand above it, with numbers up to 86400.
+# periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 360, terminationGracePeriodSeconds: 10
+startupProbe: {}
+# periodSeconds: 10, timeoutSeconds: 10, failureThreshold: 6, terminationGracePeriodSeconds: 10
+livenessProbe: {}
+# periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 3
+readinessProbe: {}
 
 # The members' account, with which they read the number of replicas and update the ConfigMap NAME-membership.
 serviceAccount:
@@ -93,7 +110,7 @@ serviceAccount:
 continuousBackup:
   # s3://BUCKET/PREFIX, or /backups or a directory in it (--backup-to). Empty turns it off.
   to: ""
-  # How far back every moment stays restorable (--backup-retention).
+  # How far back every moment stays restorable (--backup-retention), such as 36h or 7d.
   retention: 168h
   # Time between full backups (--backup-full-interval).
   fullInterval: 24h
@@ -101,6 +118,8 @@ continuousBackup:
   existingClaim: ""
   # For S3: a Secret whose keys become variables, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION.
   credentialsSecretName: ""
+  # A Secret with the file backup.keys, which encrypts this backup and decrypts restore.from (--backup-key-file).
+  keySecretName: ""
 
 # Backup files, written by a CronJob.
 backup:
@@ -128,7 +147,7 @@ backup:
 
 # These apply only until the cluster exists, so they can stay. A pod that loses its volume later rejoins.
 restore:
-  # Founds the cluster from a continuous backup, or from one timeline in it. It uses the claim and the Secret of continuousBackup.
+  # Founds the cluster from a continuous backup, or from one timeline in it. It uses the claim and the Secrets of continuousBackup.
   from: ""
   # The moment: a time with a zone, such as "2030-01-31T12:00:00Z", or a revision. The default is the newest.
   toTime: ""

@@ -16,6 +16,9 @@ app.kubernetes.io/component: {{ last . }}
 {{ include "jangada.selector" . }}
 app.kubernetes.io/managed-by: {{ $root.Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace "+" "_" }}
+{{- with $root.Values.commonLabels }}
+{{ toYaml . }}
+{{- end }}
 {{- end }}
 
 {{- define "jangada.scheme" -}}
@@ -65,12 +68,46 @@ helm.sh/chart: {{ printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace 
 {{- int $count -}}
 {{- end }}
 
+{{/* Not empty in the upgrade of a release that has never had a leader, and has no ready pod. Stopping all its pods stops no service. */}}
+{{- define "jangada.isUnfounded" -}}
+{{- $name := include "jangada.name" . -}}
+{{- $membership := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-membership" $name) -}}
+{{- $ready := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "status" "readyReplicas" 0 -}}
+{{- if and .Release.IsUpgrade $membership (not (hasKey ($membership.data | default dict) "founded")) (not $ready) }}true{{ end -}}
+{{- end }}
+
+{{- define "jangada.valuesChecksum" -}}
+{{ list .Chart.Version .Values | toJson | sha256sum }}
+{{- end }}
+
+{{/* The mounts of every container of a member's pod. */}}
+{{- define "jangada.memberMounts" -}}
+- name: data
+  mountPath: /var/lib/jangada
+- name: tmp
+  mountPath: /tmp
+- name: scripts
+  mountPath: /etc/jangada/scripts
+  readOnly: true
+- name: membership
+  mountPath: /etc/jangada/membership
+  readOnly: true
+{{- if (.Values.continuousBackup | default dict).keySecretName }}
+- name: backup-key
+  mountPath: /etc/jangada/backup-key
+  readOnly: true
+{{- end }}
+{{- with .Values.extraVolumeMounts }}
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
 {{- define "jangada.serviceAccount" -}}
 {{ (.Values.serviceAccount | default dict).existingName | default (include "jangada.name" .) }}
 {{- end }}
 
-{{/* The settings that identify a member. The server and a restore must agree on them. */}}
-{{- define "jangada.identityEnv" -}}
+{{/* The variables of every container of a member's pod. The server and a restore must agree on the member's identity. */}}
+{{- define "jangada.memberEnv" -}}
 - name: ETCD_NAME
   valueFrom:
     fieldRef:
@@ -82,6 +119,9 @@ helm.sh/chart: {{ printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace 
   value: {{ include "jangada.ownUrl" . }}:2380
 - name: ETCD_INITIAL_CLUSTER_TOKEN
   value: {{ printf "%s.%s" (include "jangada.name" .) .Release.Namespace | quote }}
+{{- with .Values.extraEnv }}
+{{ toYaml . }}
+{{- end }}
 {{- end }}
 
 {{/* The variables, mount and volume that give the command line the client certificate of root. */}}

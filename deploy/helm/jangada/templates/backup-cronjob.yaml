@@ -18,6 +18,9 @@ spec:
         metadata:
           labels:
             {{- include "jangada.selector" (list . "backup") | nindent 12 }}
+            {{- with .Values.commonLabels }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
         spec:
           {{- include "jangada.pod" . | nindent 10 }}
           restartPolicy: Never

@@ -40,17 +40,35 @@
 {{- end -}}
 {{- end -}}
 
-{{- /* The claims outlive "helm uninstall", so they are checked as well as the StatefulSet. */ -}}
-{{- $claims := list (lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name)) -}}
+{{- range $label := keys (.Values.commonLabels | default dict) (.Values.podLabels | default dict) -}}
+{{- if regexMatch "^(app.kubernetes.io/(name|instance|component|managed-by)|helm.sh/chart)$" $label -}}
+{{- fail (printf "the chart sets the label %s; remove it from commonLabels and podLabels" $label) -}}
+{{- end -}}
+{{- end -}}
+
+{{- range .Values.extraEnv -}}
+{{- if regexMatch "^(ETCD_(NAME|DATA_DIR|INITIAL_(CLUSTER.*|ADVERTISE_PEER_URLS)|FORCE_NEW_CLUSTER)|ETCDCTL_ENDPOINTS|JANGADA_(JAVA_OPTS|MEMBERSHIP_DIR))$" .name -}}
+{{- fail (printf "the chart sets the variable %s; remove it from extraEnv" .name) -}}
+{{- end -}}
+{{- end -}}
+
+{{- if hasKey (.Values.podAnnotations | default dict) "jangada.io/force-new-cluster" -}}
+{{- fail "jangada.io/force-new-cluster in podAnnotations would make each member a cluster of its own; annotate one pod instead" -}}
+{{- end -}}
+
 {{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
-{{- with $set -}}
-{{- $claims = concat $claims (.spec.volumeClaimTemplates | default list) -}}
+{{- if not (include "jangada.isUnfounded" .) -}}
+{{- /* A claim outlives "helm uninstall", but its annotation does not follow the correction of a bad installation. */ -}}
+{{- $claim := lookup "v1" "PersistentVolumeClaim" .Release.Namespace (printf "data-%s-0" $name) -}}
+{{- $advice := printf "If the volume has never worked under that name, run: kubectl -n %s annotate pvc data-%s-0 jangada.io/initial-cluster-" .Release.Namespace $name -}}
+{{- with $set.spec -}}
+{{- $claim = .volumeClaimTemplates | default list | first | default dict -}}
+{{- $advice = "For a domain that was wrong from the start, see docs/kubernetes-recovery.md" -}}
 {{- end -}}
 {{- $wanted := include "jangada.initialCluster" (list . 1) -}}
-{{- range $claims -}}
-{{- $founded := dig "metadata" "annotations" "jangada.io/initial-cluster" $wanted . | splitList "," | first -}}
+{{- $founded := dig "metadata" "annotations" "jangada.io/initial-cluster" $wanted $claim | splitList "," | first -}}
 {{- if ne $founded $wanted -}}
-{{- fail (printf "clusterDomain and whether TLS is on cannot be changed: the first volume belongs to the member %s, but the values describe %s. Restore a backup into a new release instead" $founded $wanted) -}}
+{{- fail (printf "clusterDomain and whether TLS is on cannot be changed: the first volume belongs to the member %s, but the values describe %s. Restore a backup into a new release instead. %s" $founded $wanted $advice) -}}
 {{- end -}}
 {{- end -}}
 

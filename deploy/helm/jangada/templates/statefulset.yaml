@@ -6,6 +6,11 @@
 {{- $restores := or $restore.enabled $restore.from -}}
 {{- $writesClaim := hasPrefix "/" ($continuous.to | default "") -}}
 {{- $readsClaim := hasPrefix "/" ($restore.from | default "") -}}
+{{- $keyFlag := "--backup-key-file=/etc/jangada/backup-key/backup.keys" -}}
+{{- /* A probe without its own grace period would give a hung member that of the pod. */ -}}
+{{- $startup := mergeOverwrite (dict "periodSeconds" 5 "timeoutSeconds" 5 "failureThreshold" 360 "terminationGracePeriodSeconds" 10) (.Values.startupProbe | default dict) -}}
+{{- $liveness := mergeOverwrite (dict "periodSeconds" 10 "timeoutSeconds" 10 "failureThreshold" 6 "terminationGracePeriodSeconds" 10) (.Values.livenessProbe | default dict) -}}
+{{- $readiness := mergeOverwrite (dict "periodSeconds" 5 "timeoutSeconds" 5 "failureThreshold" 3) (.Values.readinessProbe | default dict) -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -13,6 +18,8 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "jangada.labels" (list . "member") | nindent 4 }}
+  annotations:
+    jangada.io/values: {{ include "jangada.valuesChecksum" . | quote }}
 spec:
   serviceName: {{ $name }}-members
   replicas: {{ .Values.replicas }}
@@ -29,15 +36,18 @@ spec:
     metadata:
       labels:
         {{- include "jangada.selector" (list . "member") | nindent 8 }}
-      {{- with .Values.podAnnotations }}
-      annotations:
+        {{- with merge (dict) (.Values.podLabels | default dict) (.Values.commonLabels | default dict) }}
         {{- toYaml . | nindent 8 }}
-      {{- end }}
+        {{- end }}
+      annotations:
+        {{- mergeOverwrite (dict "kubectl.kubernetes.io/default-container" "jangada") (.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
     spec:
       {{- include "jangada.pod" . | nindent 6 }}
       serviceAccountName: {{ include "jangada.serviceAccount" . | quote }}
       # A pod that is scaled away votes until the leader has removed it. Any other stops within seconds.
       terminationGracePeriodSeconds: 3600
+      # Otherwise each container has its own process 1, which loses a SIGTERM that arrives before its handler, and which no hook can kill.
+      shareProcessNamespace: true
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ quote . }}
       {{- end }}
@@ -53,8 +63,8 @@ spec:
               podAffinityTerm:
                 {{- toYaml $term | nindent 16 }}
           {{- end }}
-      {{- if $restores }}
       initContainers:
+        {{- if $restores }}
         - name: restore
           {{- include "jangada.container" . | nindent 10 }}
           {{- if $restore.from }}
@@ -71,6 +81,9 @@ spec:
             {{- with .Values.maxClusterVersion }}
             - --max-cluster-version={{ int . }}
             {{- end }}
+            {{- if $continuous.keySecretName }}
+            - {{ $keyFlag }}
+            {{- end }}
             {{- range $restore.extraArgs }}
             - {{ quote . }}
             {{- end }}
@@ -83,7 +96,7 @@ spec:
           command: [/etc/jangada/scripts/await-restore.sh, /etc/jangada/membership/founded]
           {{- end }}
           env:
-            {{- include "jangada.identityEnv" . | nindent 12 }}
+            {{- include "jangada.memberEnv" . | nindent 12 }}
             - name: ETCD_INITIAL_CLUSTER
               valueFrom:
                 configMapKeyRef:
@@ -92,22 +105,34 @@ spec:
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
-            - name: data
-              mountPath: /var/lib/jangada
-            - name: tmp
-              mountPath: /tmp
-            - name: scripts
-              mountPath: /etc/jangada/scripts
-              readOnly: true
-            - name: membership
-              mountPath: /etc/jangada/membership
-              readOnly: true
+            {{- include "jangada.memberMounts" . | nindent 12 }}
             {{- if $readsClaim }}
             - name: continuous-backup
               mountPath: /backups
               readOnly: true
             {{- end }}
-      {{- end }}
+        {{- end }}
+        # Keeps the member from starting while the operator's ConfigMap names its pod. An init container has no probes.
+        - name: maintenance
+          {{- include "jangada.container" . | nindent 10 }}
+          # Not among the scripts, which a rollback of the chart replaces before it replaces the pods.
+          command:
+            - bash
+            - -c
+            - |
+              [[ -e $0 ]] || exit 0
+              echo "the member does not start while the ConfigMap {{ $name }}-maintenance has the key $ETCD_NAME"
+              while [[ -e $0 ]]; do sleep 1; done
+            - /etc/jangada/maintenance/$(ETCD_NAME)
+          env:
+            {{- include "jangada.memberEnv" . | nindent 12 }}
+          resources:
+            {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts:
+            {{- include "jangada.memberMounts" . | nindent 12 }}
+            - name: maintenance
+              mountPath: /etc/jangada/maintenance
+              readOnly: true
       containers:
         - name: jangada
           {{- include "jangada.container" . | nindent 10 }}
@@ -122,6 +147,9 @@ spec:
             - --kubernetes-credentials=/etc/jangada/kubernetes
             {{- with $continuous.to }}
             - {{ printf "--backup-to=%s" . | quote }}
+            {{- if $continuous.keySecretName }}
+            - {{ $keyFlag }}
+            {{- end }}
             {{- with $continuous.retention }}
             - --backup-retention={{ . }}
             {{- end }}
@@ -154,12 +182,20 @@ spec:
                 name: {{ quote $continuous.credentialsSecretName }}
           {{- end }}
           env:
-            {{- include "jangada.identityEnv" . | nindent 12 }}
+            {{- include "jangada.memberEnv" . | nindent 12 }}
             - name: ETCD_INITIAL_CLUSTER_STATE
               valueFrom:
                 configMapKeyRef:
                   name: {{ $name }}-bootstrap
                   key: initial-cluster-state
+            # A member reads this copy of the ConfigMap if it starts while the API is unreachable.
+            - name: JANGADA_MEMBERSHIP_DIR
+              value: /etc/jangada/membership
+            # An annotation applies to one pod, and ends with it.
+            - name: ETCD_FORCE_NEW_CLUSTER
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.annotations['jangada.io/force-new-cluster']
             # A replaced pod has a new address, and by default the JVM remembers the old one for 30 seconds.
             - name: JANGADA_JAVA_OPTS
               value: {{ printf "-Dsun.net.inetaddr.ttl=2 %s" .Values.javaOptions | trim | quote }}
@@ -181,30 +217,28 @@ spec:
             httpGet:
               path: /livez
               port: metrics
-            periodSeconds: 5
-            timeoutSeconds: 5
-            failureThreshold: 360
+            {{- toYaml $startup | nindent 12 }}
           livenessProbe:
             httpGet:
               path: /livez
               port: metrics
-            periodSeconds: 10
-            timeoutSeconds: 10
-            failureThreshold: 6
+            {{- toYaml $liveness | nindent 12 }}
           readinessProbe:
             httpGet:
               path: /readyz
               port: metrics
-            periodSeconds: 5
-            timeoutSeconds: 5
-            failureThreshold: 3
+            {{- toYaml $readiness | nindent 12 }}
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - /etc/jangada/scripts/kill-if-hung.sh
+                  - {{ .Release.Namespace }}/{{ $name }}
+                  - {{ mul $liveness.periodSeconds $liveness.failureThreshold | quote }}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
-            - name: data
-              mountPath: /var/lib/jangada
-            - name: tmp
-              mountPath: /tmp
+            {{- include "jangada.memberMounts" . | nindent 12 }}
             - name: kubernetes
               mountPath: /etc/jangada/kubernetes
               readOnly: true
@@ -246,11 +280,22 @@ spec:
         {{- if .Values.tls.clientSecretName }}
         {{- include "jangada.clientTlsVolume" . | nindent 8 }}
         {{- end }}
-        {{- if $restores }}
+        {{- with $continuous.keySecretName }}
+        - name: backup-key
+          secret:
+            secretName: {{ quote . }}
+            defaultMode: 0440
+        {{- end }}
         {{- include "jangada.scriptsVolume" . | nindent 8 }}
+        - name: maintenance
+          configMap:
+            name: {{ $name }}-maintenance
+            optional: true
         - name: membership
           configMap:
             name: {{ $name }}-membership
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
   volumeClaimTemplates:
     - apiVersion: v1

@@ -51,7 +51,7 @@ final class HelmChartIT {
     private static final String IMAGE = "--set=image.repository=registry.example/jangada";
     private static final String CHART = DeployFiles.CHART.toString();
 
-    /** The StatefulSet of the chart of 0.6.0, whose number of members was fixed. */
+    /** The StatefulSet of the chart of 0.5.0, whose number of members was fixed. */
     private static final String EARLIER_CHART =
             DeployFiles.CHART
                     .resolve("../../../e2e/src/it/charts/fixed-members")
@@ -182,7 +182,10 @@ final class HelmChartIT {
         pods.forEach(pod -> kubelet.await(pod, "readinessProbe"));
         Await.sparingly(
                 "the cluster is recorded",
-                () -> kubelet.get("configmap/jangada-membership").has("data"));
+                () ->
+                        kubelet.get("configmap/jangada-membership")
+                                .toString()
+                                .contains("\"founded\""));
 
         members.getFirst().close();
         containers.loseVolume("data-jangada-0");
@@ -318,7 +321,10 @@ final class HelmChartIT {
         assertThat(helm(kubelet, "upgrade", "replicas=1").out())
                 .contains("while jangada-0 runs from an earlier chart");
 
+        String uid = statefulSetUid(kubelet);
         helmOk(kubelet, "upgrade", "--reuse-values");
+        assertThat(statefulSetUid(kubelet)).isEqualTo(uid);
+        recordFounding(kubelet);
         assertThat(applyRendered(kubelet, "replicas=3").status()).isZero();
         assertThat(applyRendered(kubelet, "replicas=5").out())
                 .contains("The StatefulSet \"jangada\" is invalid");
@@ -330,6 +336,33 @@ final class HelmChartIT {
         assertThat(helm(kubelet, "upgrade", "clusterDomain=b").out())
                 .as("while the volumes remain")
                 .contains("cannot be changed");
+    }
+
+    @Test
+    void upgradeReplacesAllPodsOnlyBeforeTheClusterIsFounded() {
+        LocalKubelet kubelet = namespace("corrected");
+        helmOk(kubelet, "install", "clusterDomain=wrong.test");
+        kubelet.awaitPods(MEMBERS, 3);
+        String installed = statefulSetUid(kubelet);
+        helmOk(kubelet, "upgrade", "clusterDomain=wrong.test");
+        assertThat(statefulSetUid(kubelet)).as("with the same values").isEqualTo(installed);
+
+        helmOk(kubelet, "upgrade", "clusterDomain=cluster.local");
+        String corrected = statefulSetUid(kubelet);
+        assertThat(corrected).isNotEqualTo(installed);
+
+        recordFounding(kubelet);
+        helmOk(kubelet, "upgrade", "image.tag=next");
+        assertThat(statefulSetUid(kubelet)).as("once founded").isEqualTo(corrected);
+    }
+
+    private static String statefulSetUid(LocalKubelet kubelet) {
+        return text(kubelet.get("statefulset/jangada"), "metadata.uid");
+    }
+
+    private static void recordFounding(LocalKubelet kubelet) {
+        String patch = "--patch={\"data\": {\"founded\": \"true\"}}";
+        kubernetes.kubectlOk("patch", "-n", kubelet.namespace(), "cm/jangada-membership", patch);
     }
 
     @Test
@@ -397,6 +430,11 @@ final class HelmChartIT {
                 "javaOptions=-Xss1m,persistence.storageClass=fast,backup.storageClass=cheap",
                 "backup.enabled=true,backup.reader=true,serviceAccount.annotations.role=backups",
                 "continuousBackup.to=s3://bucket/a,continuousBackup.credentialsSecretName=aws",
+                "continuousBackup.keySecretName=key,continuousBackup.fullInterval=1d",
+                "commonLabels.team=a,podLabels.tier=b,livenessProbe.failureThreshold=9",
+                "extraEnv[0].name=TZ,extraEnv[0].value=UTC",
+                "extraVolumes[0].name=ca,extraVolumes[0].secret.secretName=ca",
+                "extraVolumeMounts[0].name=ca,extraVolumeMounts[0].mountPath=/etc/ca",
                 "restore.from=s3://bucket/b,restore.toTime=2030-01-31T12:00:00Z");
         assertThat(text(kubelet.get("sa/jangada"), "metadata.annotations.role"))
                 .isEqualTo("backups");
@@ -407,6 +445,16 @@ final class HelmChartIT {
                 .contains("--backup-to=s3://bucket/a", "--backup-retention=168h", "\"aws\"");
         assertThat(objects(member, "spec.initContainers").toString())
                 .contains("--from=s3://bucket/b", "--to-time=2030-01-31T12:00:00Z", "\"aws\"");
+        kubelet.awaitPods("team=a,tier=b", 5);
+        JsonObject server = objects(member, "spec.containers").getFirst();
+        assertThat(text(server, "livenessProbe.failureThreshold")).isEqualTo("9");
+        assertThat(text(server, "livenessProbe.terminationGracePeriodSeconds")).isEqualTo("10");
+        assertThat(text(server, "startupProbe.terminationGracePeriodSeconds")).isEqualTo("10");
+        for (JsonObject each : List.of(server, objects(member, "spec.initContainers").getFirst())) {
+            assertThat(each.toString())
+                    .contains("--backup-key-file=/etc/jangada/backup-key/backup.keys")
+                    .contains("\"/etc/jangada/backup-key\"", "\"/etc/ca\"", "\"TZ\"");
+        }
         JsonObject reader = kubelet.get("pod/jangada-backup-reader");
         assertThat(objects(kubelet.get("services"), "items"))
                 .hasSize(2)

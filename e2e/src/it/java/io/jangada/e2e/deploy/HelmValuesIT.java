@@ -58,6 +58,11 @@ final class HelmValuesIT {
                     restore.from=/backups/a              | set continuousBackup.existingClaim
                     restore.toRevision=5                 | need restore.from
                     restore.toTime=2030-01-31T12:00:00   | restore/toTime
+                    livenessProbe.periodSeconds=0        | livenessProbe/periodSeconds
+                    extraEnv[0].name=ETCD_DATA_DIR       | remove it from extraEnv
+                    extraVolumeMounts[0].name=a          | mountPath
+                    podLabels.helm\\.sh/chart=a          | sets the label helm.sh/chart
+                    podAnnotations.jangada\\.io/force-new-cluster=t | annotate one pod instead
                     tls.clientSecretName=root            | set tls.secretName too
                     tls.secretName=a,backup.enabled=true | set tls.clientSecretName
                     """)

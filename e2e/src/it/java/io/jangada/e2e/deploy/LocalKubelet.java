@@ -41,6 +41,7 @@ record LocalKubelet(
         String namespace,
         LocalContainers containers) {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\((\\w+)\\)");
+    private static final Pattern ANNOTATION = Pattern.compile("metadata\\.annotations\\['(.+)']");
 
     /** Returns an object, such as {@code pod/NAME}, or a list of objects. */
     JsonObject get(String... arguments) {
@@ -96,9 +97,9 @@ record LocalKubelet(
         return prepare(pod, mainContainer(pod));
     }
 
-    /** Prepares the pod's only init container. */
+    /** Prepares the init container that restores a backup. */
     Container initContainer(JsonObject pod) throws IOException {
-        return prepare(pod, objects(pod, "spec.initContainers").getFirst());
+        return prepare(pod, named(objects(pod, "spec.initContainers"), "restore"));
     }
 
     private static JsonObject mainContainer(JsonObject pod) {
@@ -144,7 +145,14 @@ record LocalKubelet(
 
     private String valueFrom(JsonObject pod, JsonObject source) {
         if (source.has("fieldRef")) {
-            return text(pod, text(source, "fieldRef.fieldPath"));
+            String path = text(source, "fieldRef.fieldPath");
+            Matcher annotation = ANNOTATION.matcher(path);
+            if (!annotation.matches()) {
+                return text(pod, path);
+            }
+            JsonElement value =
+                    at(pod, "metadata.annotations").getAsJsonObject().get(annotation.group(1));
+            return value == null ? "" : value.getAsString();
         }
         String kind = source.has("secretKeyRef") ? "secret" : "configMap";
         JsonObject reference = source.getAsJsonObject(kind + "KeyRef");
