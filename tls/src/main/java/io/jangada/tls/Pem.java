@@ -16,9 +16,13 @@ import java.io.InputStream;
 import java.io.Reader;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -152,7 +156,7 @@ public final class Pem {
 
     /**
      * Replaces {@code file} atomically with certificates, a key or a CRL. If {@code isPrivate},
-     * only the owner can read it.
+     * only the owner can read it. Any other file keeps its owner, group and mode.
      */
     static void write(Path file, boolean isPrivate, Iterable<?> parts) throws IOException {
         StringWriter text = new StringWriter();
@@ -173,6 +177,22 @@ public final class Pem {
                                 PosixFilePermissions.fromString(
                                         isPrivate ? "rw-------" : "rw-r--r--")));
         Files.writeString(temporary, text.toString());
+        if (!isPrivate && Files.exists(file)) {
+            copyAccess(Files.readAttributes(file, PosixFileAttributes.class), temporary);
+        }
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static void copyAccess(PosixFileAttributes previous, Path file) throws IOException {
+        PosixFileAttributeView view =
+                Files.getFileAttributeView(
+                        file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        try {
+            view.setOwner(previous.owner());
+            view.setGroup(previous.group());
+            view.setPermissions(previous.permissions());
+        } catch (FileSystemException notPermitted) {
+            // With another owner or group, the old mode could lock the file's readers out.
+        }
     }
 }

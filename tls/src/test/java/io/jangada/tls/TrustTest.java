@@ -9,12 +9,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 import javax.net.ssl.SSLHandshakeException;
@@ -126,6 +129,20 @@ final class TrustTest {
         authority.revoke(list, List.of(authority.issue(client("bob"), now, later).certificate()));
         assertRejected(alice, trust, "was revoked");
         connect(identity(authority.issue(client("alice"), now, later)), trust);
+    }
+
+    @Test
+    void revocationKeepsTheOwnerGroupAndModeOfTheList() throws Exception {
+        Path list = folder.resolve("revoked.crl");
+        authority.revoke(list, List.of());
+        Files.setPosixFilePermissions(list, PosixFilePermissions.fromString("r--r-----"));
+        if (Files.getAttribute(list, "unix:uid").equals(0)) { // Only root may give a file away.
+            Files.setAttribute(list, "unix:uid", 1234);
+            Files.setAttribute(list, "unix:gid", 4321);
+        }
+        Map<String, Object> chosen = Files.readAttributes(list, "unix:mode,uid,gid");
+        authority.revoke(list, List.of());
+        assertThat(Files.readAttributes(list, "unix:mode,uid,gid")).isEqualTo(chosen);
     }
 
     @Test

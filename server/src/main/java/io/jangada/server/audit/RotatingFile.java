@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -15,17 +16,22 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
 
 /**
- * The files of the audit log: {@code NAME}, then {@code NAME.1} and so on to the oldest. Only their
- * owner can read them. Logback's rolling appender is not used, because it neither reports a failed
- * write nor sets permissions.
+ * The files of the audit log: {@code NAME}, then {@code NAME.1} and so on to the oldest. Only its
+ * owner can read the first file, and each later one gets the mode and group of the one before.
+ * Logback's rolling appender is not used, because it neither reports a failed write nor sets
+ * permissions.
  */
 final class RotatingFile implements AuditOutput {
+    private static final System.Logger LOG = System.getLogger(RotatingFile.class.getName());
     private static final Set<PosixFilePermission> OWNER_ONLY =
             PosixFilePermissions.fromString("rw-------");
 
@@ -36,6 +42,9 @@ final class RotatingFile implements AuditOutput {
     private @Nullable FileChannel channel;
 
     private @Nullable Object fileKey;
+
+    /** The attributes of the last file that was at the path. */
+    private @Nullable PosixFileAttributes lastSeen;
 
     private RotatingFile(AuditConfig config) {
         this.config = config;
@@ -80,26 +89,27 @@ final class RotatingFile implements AuditOutput {
      * Returns the file at the path, which is a new one if another program has moved or deleted it.
      */
     private FileChannel current() throws IOException {
-        BasicFileAttributes found = attributes();
+        PosixFileAttributes found = attributes(path);
+        if (found != null && found.isRegularFile()) {
+            lastSeen = found;
+        }
         if (channel != null && found != null && Objects.equals(found.fileKey(), fileKey)) {
             return channel;
         }
         release();
-        if (found != null && !found.isRegularFile()) {
+        if (found == null) {
+            create();
+        } else if (!found.isRegularFile()) {
             throw new IOException("it is not a regular file");
         }
         FileChannel opened =
                 FileChannel.open(
                         path,
-                        Set.of(
-                                StandardOpenOption.CREATE,
-                                StandardOpenOption.READ,
-                                StandardOpenOption.WRITE,
-                                LinkOption.NOFOLLOW_LINKS),
-                        PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE,
+                        LinkOption.NOFOLLOW_LINKS);
         try {
             lock(opened);
-            Files.setPosixFilePermissions(path, OWNER_ONLY);
             endTornLine(opened);
             fileKey = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
         } catch (IOException failed) {
@@ -110,9 +120,43 @@ final class RotatingFile implements AuditOutput {
         return opened;
     }
 
-    private @Nullable BasicFileAttributes attributes() throws IOException {
+    private void create() throws IOException {
+        // The member may have stopped in the middle of a rotation.
+        PosixFileAttributes previous = lastSeen != null ? lastSeen : attributes(numbered(1));
         try {
-            return Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            Files.createFile(path, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
+        } catch (FileAlreadyExistsException _) {
+            return; // Another program, such as logrotate, has just created it.
+        }
+        if (previous != null && previous.isRegularFile()) {
+            copyAccess(previous);
+        }
+    }
+
+    /** Sets the group first, so that the mode never admits another group. */
+    private void copyAccess(PosixFileAttributes previous) {
+        PosixFileAttributeView file =
+                Files.getFileAttributeView(
+                        path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        Set<PosixFilePermission> mode = EnumSet.copyOf(OWNER_ONLY);
+        mode.addAll(previous.permissions());
+        try {
+            file.setGroup(previous.group());
+            file.setPermissions(mode);
+        } catch (IOException refused) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "cannot give the new audit log the group %s and the mode %s: %s; add the member's user to that group"
+                            .formatted(
+                                    previous.group(),
+                                    PosixFilePermissions.toString(mode),
+                                    refused.getMessage()));
+        }
+    }
+
+    private static @Nullable PosixFileAttributes attributes(Path file) throws IOException {
+        try {
+            return Files.readAttributes(file, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
         } catch (NoSuchFileException _) {
             return null;
         }

@@ -50,7 +50,7 @@ final class RotatingFileTest {
     }
 
     @Test
-    void continuesAFileAfterItsTornLineAndRestrictsIt() throws IOException {
+    void continuesAFileAfterItsTornLineAndKeepsItsMode() throws IOException {
         Path path = Files.writeString(folder.resolve("a"), "to");
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));
         try (RotatingFile file = RotatingFile.open(config(path))) {
@@ -58,7 +58,35 @@ final class RotatingFileTest {
         }
         assertThat(Files.readString(path)).isEqualTo("to\nnew\n");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
-                .isEqualTo("rw-------");
+                .isEqualTo("rw-r--r--");
+    }
+
+    @Test
+    void newFilesGetTheModeAndGroupOfTheLastOne() throws IOException {
+        Path path = folder.resolve("a");
+        Map<String, Object> chosen;
+        try (RotatingFile file = RotatingFile.open(config(path))) {
+            append(file, "first\n");
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));
+            if (Files.getAttribute(path, "unix:uid").equals(0)) { // Only root may choose any group.
+                Files.setAttribute(path, "unix:gid", 4321);
+            }
+            chosen = access(path);
+            append(file, "second\n");
+            assertThat(access(path)).as("after a rotation").isEqualTo(chosen);
+
+            Files.delete(folder.resolve("a.1"));
+            Files.delete(path);
+            append(file, "third\n");
+            assertThat(access(path)).as("after a deletion").isEqualTo(chosen);
+        }
+        Files.move(path, folder.resolve("a.1"));
+        RotatingFile.open(config(path)).close();
+        assertThat(access(path)).as("after half a rotation").isEqualTo(chosen);
+    }
+
+    private static Map<String, Object> access(Path file) throws IOException {
+        return Files.readAttributes(file, "unix:mode,gid");
     }
 
     @Test
