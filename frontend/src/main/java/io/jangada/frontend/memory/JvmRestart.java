@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -45,8 +46,11 @@ public final class JvmRestart {
     /**
      * Does not return, unless it throws. The JVM must have been started with {@link
      * HeapSizing#options}.
+     *
+     * @param isStopping whether a signal handler has begun a stop, which the new JVM would forget
      */
-    public static void withHeap(long budgetBytes, long heapBytes) throws IOException {
+    public static void withHeap(long budgetBytes, long heapBytes, BooleanSupplier isStopping)
+            throws IOException {
         Path procfs = Path.of("/proc/self/cmdline");
         boolean hasProcfs = Files.exists(procfs);
         // Latin-1 keeps every byte. ProcessHandle would cut a Linux command line at one page.
@@ -58,9 +62,12 @@ public final class JvmRestart {
             for (int i = 0; i < command.size(); i++) {
                 argv.setAtIndex(ADDRESS, i, arena.allocateFrom(command.get(i), charset));
             }
-            exec(argv, Path.of(hasProcfs ? "/proc/self/fd" : "/dev/fd"));
+            exec(argv, Path.of(hasProcfs ? "/proc/self/fd" : "/dev/fd"), isStopping);
         }
-        throw new IOException(command.getFirst() + " cannot be executed");
+        throw new IOException(
+                isStopping.getAsBoolean()
+                        ? "the member is stopping"
+                        : command.getFirst() + " cannot be executed");
     }
 
     private static List<String> split(String terminatedWords) {
@@ -101,10 +108,11 @@ public final class JvmRestart {
     }
 
     /**
-     * Returns only if the system call fails. It runs on a thread of its own, which gets a private
-     * table of descriptors.
+     * Returns only if the system call fails or the member is stopping. It runs on a thread of its
+     * own, which gets a private table of descriptors.
      */
-    private static void exec(MemorySegment argv, Path descriptors) throws IOException {
+    private static void exec(MemorySegment argv, Path descriptors, BooleanSupplier isStopping)
+            throws IOException {
         Linker linker = Linker.nativeLinker();
         MethodHandle execv =
                 linker.downcallHandle(
@@ -114,11 +122,16 @@ public final class JvmRestart {
         Runnable replace =
                 () -> {
                     try {
-                        // The new JVM would otherwise inherit the ports and the data directory.
-                        if (!markAllCloseOnExec(linker)) {
-                            markEachCloseOnExec(linker, descriptors);
+                        StopSignalFence fence = new StopSignalFence(linker);
+                        try {
+                            fence.enter();
+                            if (!isStopping.getAsBoolean()) {
+                                markCloseOnExec(linker, descriptors);
+                                int _ = (int) execv.invokeExact(argv.getAtIndex(ADDRESS, 0), argv);
+                            }
+                        } finally {
+                            fence.leave();
                         }
-                        int _ = (int) execv.invokeExact(argv.getAtIndex(ADDRESS, 0), argv);
                         returned.complete(null);
                     } catch (Throwable thrown) {
                         returned.completeExceptionally(thrown);
@@ -129,6 +142,13 @@ public final class JvmRestart {
             returned.join();
         } catch (CompletionException failed) {
             throw new IOException(failed.getCause());
+        }
+    }
+
+    /** The new JVM would otherwise inherit the ports and the data directory. */
+    private static void markCloseOnExec(Linker linker, Path descriptors) throws Throwable {
+        if (!markAllCloseOnExec(linker)) {
+            markEachCloseOnExec(linker, descriptors);
         }
     }
 

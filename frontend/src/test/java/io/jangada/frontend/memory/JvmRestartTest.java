@@ -8,6 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 class JvmRestartTest {
@@ -29,6 +32,18 @@ class JvmRestartTest {
     @EnabledOnOs(OS.LINUX)
     void newJvmInheritsNoFileThatAnotherThreadOpensMeanwhile(@TempDir Path folder)
             throws Exception {
+        assertThat(output(Restarting.class, Files.createFile(folder.resolve("opened")).toString()))
+                .endsWith("inherited 0\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"before, ''", "during, ''", "handled, the member is stopping"})
+    @EnabledOnOs(OS.LINUX)
+    void stopSignalPreventsTheNewJvm(String moment, String output) throws Exception {
+        assertThat(output(Signalled.class, moment)).endsWith("first JVM: " + output);
+    }
+
+    private static String output(Class<?> program, String argument) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(HeapSizing.options(BUDGET_BYTES, FIRST_HEAP_BYTES));
@@ -37,12 +52,11 @@ class JvmRestartTest {
                         "--enable-native-access=ALL-UNNAMED",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        Restarting.class.getName(),
-                        Files.createFile(folder.resolve("opened")).toString()));
+                        program.getName(),
+                        argument));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try {
-            assertThat(new String(process.getInputStream().readAllBytes(), UTF_8))
-                    .endsWith("inherited 0\n");
+            return new String(process.getInputStream().readAllBytes(), UTF_8);
         } finally {
             process.destroyForcibly();
         }
@@ -60,6 +74,56 @@ class JvmRestartTest {
                 .doesNotContain("-XX:AOTMode=off");
     }
 
+    /** Gets a SIGTERM around its restart, and is slower to exit than to exec. */
+    @SuppressWarnings("SystemOut")
+    static final class Signalled {
+        private Signalled() {}
+
+        public static void main(String[] arguments) {
+            if (HeapSizing.derivedHeapBytes() != FIRST_HEAP_BYTES) {
+                System.out.print("second JVM");
+                return;
+            }
+            System.out.print("first JVM: ");
+            Runtime.getRuntime().addShutdownHook(new Thread(Signalled::awaitBlockedExec));
+            String moment = arguments[0];
+            if (moment.equals("before")) {
+                terminate();
+            }
+            try {
+                JvmRestart.withHeap(
+                        BUDGET_BYTES,
+                        SECOND_HEAP_BYTES,
+                        () -> {
+                            if (moment.equals("during")) {
+                                terminate();
+                            }
+                            return moment.equals("handled");
+                        });
+            } catch (IOException refused) {
+                System.out.print(refused.getMessage());
+                Runtime.getRuntime().halt(0);
+            }
+        }
+
+        private static void awaitBlockedExec() {
+            while (Thread.getAllStackTraces().entrySet().stream()
+                    .filter(thread -> thread.getKey().getName().equals("jangada-exec"))
+                    .flatMap(thread -> Stream.of(thread.getValue()))
+                    .noneMatch(frame -> frame.getMethodName().equals("join"))) {
+                LockSupport.parkNanos(10_000_000);
+            }
+        }
+
+        private static void terminate() {
+            try {
+                new ProcessBuilder("sh", "-c", "kill $PPID").start().waitFor();
+            } catch (IOException | InterruptedException failure) {
+                throw new IllegalStateException(failure);
+            }
+        }
+    }
+
     /** Restarts while a thread keeps opening a file, and then counts that file's descriptors. */
     @SuppressWarnings("SystemOut")
     static final class Restarting {
@@ -71,7 +135,7 @@ class JvmRestartTest {
                 CountDownLatch opening = new CountDownLatch(1);
                 Thread.ofPlatform().daemon().start(() -> keepOpening(file, opening));
                 opening.await();
-                JvmRestart.withHeap(BUDGET_BYTES, SECOND_HEAP_BYTES);
+                JvmRestart.withHeap(BUDGET_BYTES, SECOND_HEAP_BYTES, () -> false);
             }
             try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
                 System.out.println("inherited " + open.filter(fd -> isOf(fd, file)).count());

@@ -94,7 +94,10 @@ public final class ServerCommand implements Callable<Integer> {
                     PodLifecycle.awaitExit(config);
                     member.close();
                 };
-        ShutdownSignals.install(() -> Thread.ofPlatform().name("stop").start(stop));
+        ShutdownSignals.install(() -> {
+            heap.onStopSignal();
+            Thread.ofPlatform().name("stop").start(stop);
+        });
         heap.supervise(member);
         if (Boolean.getBoolean(STOP_AT_END_OF_INPUT)) {
             Thread.ofPlatform()

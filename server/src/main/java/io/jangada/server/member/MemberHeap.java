@@ -30,6 +30,7 @@ public final class MemberHeap implements LegacyHeap.Jvm {
     private final long budgetBytes;
     private final List<String> warnings = new ArrayList<>();
     private volatile BooleanSupplier isStopping = () -> false;
+    private volatile boolean hasStopSignal;
 
     private volatile MemoryBudget budget;
 
@@ -100,7 +101,7 @@ public final class MemberHeap implements LegacyHeap.Jvm {
     /** Returns only if the process cannot be replaced, and then says why. */
     private String restart(long heapBytes) {
         try {
-            JvmRestart.withHeap(budgetBytes, heapBytes);
+            JvmRestart.withHeap(budgetBytes, heapBytes, () -> hasStopSignal);
             throw new IllegalStateException("the process was not replaced");
         } catch (IOException failure) {
             return ExceptionMessages.describe(failure);
@@ -134,6 +135,11 @@ public final class MemberHeap implements LegacyHeap.Jvm {
                 () -> supervisor.member().replica().store(),
                 () -> supervisor.member().replica().node(),
                 isStopping);
+    }
+
+    /** Prevents any further restart. The signal's handler must call this on its own thread. */
+    public void onStopSignal() {
+        hasStopSignal = true;
     }
 
     /** With a store on disk, the next JVM would choose the budget's heap again. */
