@@ -6,6 +6,7 @@ import io.grpc.ManagedChannel;
 import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.AuthenticateRequest;
 import io.jangada.api.etcdserverpb.AuthenticateResponse;
+import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.client.internal.ClientTlsConfig;
 import io.jangada.client.internal.Endpoint;
 import io.jangada.client.retry.Endpoints;
@@ -181,6 +182,28 @@ public final class Client implements AutoCloseable {
     /** Reads a range of keys. */
     public Result.Get get(Operation.Get get) {
         return await(async.get(get));
+    }
+
+    /**
+     * Like {@link #get(Operation.Get)}, but returns nothing if the encoded response exceeds {@code
+     * bytesMax}. The client cancels such a response at its first bytes, so it takes no memory. gRPC
+     * logs the frames that still arrive at the level INFO.
+     *
+     * @throws IllegalArgumentException if {@code bytesMax} is not positive
+     */
+    public Optional<Result.Get> getIfAtMost(Operation.Get get, int bytesMax) {
+        if (bytesMax <= 0) {
+            throw new IllegalArgumentException("bytesMax must be positive, was " + bytesMax);
+        }
+        var rpc = UnaryRpc.idempotent(KVGrpc.getRangeMethod()).withResponseBytesMax(bytesMax);
+        try {
+            return Optional.of(call(rpc, kvMapper.toProto(get), kvMapper::fromProto));
+        } catch (CallException.Failed failure) {
+            if (FailureClassifier.isResponseTooLarge(failure)) {
+                return Optional.empty();
+            }
+            throw failure;
+        }
     }
 
     /**

@@ -39,6 +39,11 @@ final class FailureClassifier {
         return text != null && text.endsWith(TOO_MANY_REQUESTS);
     }
 
+    /** Returns whether gRPC has cancelled a response that exceeds the call's limit. */
+    static boolean isResponseTooLarge(CallException failure) {
+        return String.valueOf(failure.getMessage()).contains("gRPC message exceeds maximum size");
+    }
+
     /** Returns whether the peer reset the stream, as a stopping server or a proxy may. */
     static boolean isStreamReset(Status status) {
         return String.valueOf(status.getDescription()).startsWith("RST_STREAM");
@@ -144,6 +149,9 @@ final class FailureClassifier {
         Throwable cause = status.getCause();
         while (cause != null && cause.getCause() != null) {
             cause = cause.getCause();
+        }
+        if (cause instanceof OutOfMemoryError) {
+            return " (the client is out of memory; request less at a time, or give it more memory)";
         }
         return cause == null || cause.getMessage() == null ? "" : " (" + cause.getMessage() + ")";
     }

@@ -190,6 +190,7 @@ final class RetryingCall<Q, R, T> {
                 connections
                         .callOptions()
                         .withDeadlineAfter(attemptTimeoutNanos(), TimeUnit.NANOSECONDS)
+                        .withMaxInboundMessageSize(rpc.responseBytesMax())
                         .withStreamTracerFactory(sent);
         ClientCall<Q, R> call =
                 rpc.requiresLeader()

@@ -12,7 +12,15 @@ import io.grpc.MethodDescriptor;
  * @param requiresLeader whether the call blocks until other clients act. A partitioned member would
  *     never learn that they did.
  */
-record UnaryRpc<Q, R>(MethodDescriptor<Q, R> method, Retryable retryable, boolean requiresLeader) {
+record UnaryRpc<Q, R>(
+        MethodDescriptor<Q, R> method,
+        Retryable retryable,
+        boolean requiresLeader,
+        int responseBytesMax) {
+
+    private UnaryRpc(MethodDescriptor<Q, R> method, Retryable retryable, boolean requiresLeader) {
+        this(method, retryable, requiresLeader, Integer.MAX_VALUE);
+    }
 
     /** Whether a request may be sent again after an attempt that may have been applied. */
     enum Retryable {
@@ -38,6 +46,10 @@ record UnaryRpc<Q, R>(MethodDescriptor<Q, R> method, Retryable retryable, boolea
     /** Not idempotent: a waiting call holds a place in the queue, which a retry would not have. */
     static <Q, R> UnaryRpc<Q, R> waiting(MethodDescriptor<Q, R> method) {
         return new UnaryRpc<>(method, Retryable.NEVER, true);
+    }
+
+    UnaryRpc<Q, R> withResponseBytesMax(int bytes) {
+        return new UnaryRpc<>(method, retryable, requiresLeader, bytes);
     }
 
     boolean isIdempotent() {

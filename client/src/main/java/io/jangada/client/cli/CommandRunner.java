@@ -28,6 +28,8 @@ import io.jangada.client.cli.mirror.MirrorCommand;
 import io.jangada.client.cli.output.EtcdctlErrors;
 import io.jangada.client.cli.output.ResultPrinter;
 import io.jangada.client.cli.output.TablePrinter;
+import io.jangada.client.cli.range.GetCommand;
+import io.jangada.client.cli.range.RangePages;
 import io.jangada.client.cli.revert.RevertCommand;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
@@ -220,11 +222,10 @@ public final class CommandRunner {
                 };
         switch (operation) {
             case Operation.Put put -> printer.result(client().put(put));
+            case Operation.Get get when flags.isEnabled("--stream") ->
+                    printer.result(client().getStreamed(get));
             case Operation.Get get ->
-                    printer.result(
-                            flags.isEnabled("--stream")
-                                    ? client().getStreamed(get)
-                                    : client().get(get));
+                    new GetCommand(client(), printer, RangePages.bytesThatFitTheHeap()).run(get);
             case Operation.Delete delete -> printer.result(client().delete(delete));
             case Operation.Txn txn -> printer.result(client().txn(txn));
         }

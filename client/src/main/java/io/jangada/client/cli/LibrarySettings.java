@@ -3,9 +3,16 @@ package io.jangada.client.cli;
 import io.grpc.netty.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
 import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
 
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
 /** Turns off the parts of the libraries' start-up that a command pays for and never uses. */
 public final class LibrarySettings {
     private static final String NETTY = "io.grpc.netty.shaded.io.netty.";
+
+    /** Held in a field because a logger that is garbage collected loses its level. */
+    private static final Logger STREAM_LOGGER =
+            Logger.getLogger("io.grpc.internal.AbstractClientStream");
 
     private LibrarySettings() {}
 
@@ -20,5 +27,7 @@ public final class LibrarySettings {
         System.setProperty(NETTY + "processId", "1");
         // Netty would first search the class path for three other logging libraries.
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
+        // gRPC would log each frame that still arrives for a cancelled response.
+        STREAM_LOGGER.setLevel(Level.WARNING);
     }
 }

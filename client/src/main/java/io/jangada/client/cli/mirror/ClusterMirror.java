@@ -10,11 +10,13 @@ import io.jangada.client.Range;
 import io.jangada.client.Result;
 import io.jangada.client.Watch;
 import io.jangada.client.Watcher;
+import io.jangada.client.cli.range.RangePages;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * Mirrors a key prefix from one cluster to another. It first copies the existing keys at one
@@ -24,9 +26,6 @@ import java.util.function.LongConsumer;
  * <p>One thread runs the mirror; only {@link #mirroredCount} may be called from another.
  */
 final class ClusterMirror {
-
-    /** The keys read per request. Both the server and this process hold a page in memory. */
-    private static final int PAGE_KEYS = 100;
 
     /**
      * The most bytes per transaction of the initial copy: a third of a server's default request
@@ -123,34 +122,28 @@ final class ClusterMirror {
     }
 
     private long sourceRevision() throws InterruptedException {
-        return read(Operation.Get.of(Range.key(range.key())).countingOnly()).header().revision();
+        Operation.Get count = Operation.Get.of(Range.key(range.key())).countingOnly();
+        return read(() -> source.get(count)).header().revision();
     }
 
     /** Copies the existing keys and returns the revision of the copy. */
     private long copyExistingKeys() throws InterruptedException {
-        ByteString from = range.key();
+        RangePages pages = new RangePages(source, Operation.Get.of(range));
         long revision = 0;
-        while (true) {
-            Result.Get page =
-                    read(
-                            Operation.Get.of(new Range(from, range.end()))
-                                    .limit(PAGE_KEYS)
-                                    .atRevision(revision));
+        while (pages.hasNext()) {
+            Result.Get page = read(pages::next);
             if (revision == 0) {
                 revision = page.header().revision();
             }
             writePage(page.kvs());
-            if (!page.more()) {
-                return revision;
-            }
-            from = page.kvs().getLast().key().concat(ByteString.copyFrom(new byte[1]));
         }
+        return revision;
     }
 
-    private Result.Get read(Operation.Get get) throws InterruptedException {
+    private Result.Get read(Supplier<Result.Get> request) throws InterruptedException {
         while (true) {
             try {
-                Result.Get page = source.get(get);
+                Result.Get page = request.get();
                 outage.recordSuccess();
                 return page;
             } catch (CallException failure) {

@@ -36,9 +36,8 @@ record FieldsPrinter(CommandConsole console, boolean hex) implements ResultPrint
         switch (result) {
             case Result.Put put -> put.previous().ifPresent(kv -> keyValue("Prev", kv));
             case Result.Get get -> {
-                get.kvs().forEach(kv -> keyValue("", kv));
-                field("More", get.more());
-                field("Count", get.count());
+                rangePage(get.kvs());
+                rangeEnd(get.more(), get.count());
             }
             case Result.Delete delete -> {
                 field("Deleted", delete.deleted());
@@ -50,6 +49,23 @@ record FieldsPrinter(CommandConsole console, boolean hex) implements ResultPrint
             }
             case Result.Compact ignored -> {}
         }
+    }
+
+    @Override
+    public void rangeStart(Header header, List<KeyValue> kvs) {
+        header(header);
+        rangePage(kvs);
+    }
+
+    @Override
+    public void rangePage(List<KeyValue> kvs) {
+        kvs.forEach(kv -> keyValue("", kv));
+    }
+
+    @Override
+    public void rangeEnd(boolean more, long count) {
+        field("More", more);
+        field("Count", count);
     }
 
     @Override

@@ -189,6 +189,25 @@ record JsonPrinter(CommandConsole console, boolean hex) implements ResultPrinter
     }
 
     @Override
+    public void rangeStart(Header header, List<KeyValue> kvs) {
+        console.out("{\"header\":" + header(header) + ",\"kvs\":[");
+        if (!kvs.isEmpty()) {
+            console.out(keyValue(kvs.getFirst()).toString());
+            rangePage(kvs.subList(1, kvs.size()));
+        }
+    }
+
+    @Override
+    public void rangePage(List<KeyValue> kvs) {
+        kvs.forEach(kv -> console.out("," + keyValue(kv)));
+    }
+
+    @Override
+    public void rangeEnd(boolean more, long count) {
+        line("]" + (more ? ",\"more\":true" : "") + ",\"count\":" + count + "}");
+    }
+
+    @Override
     public void listing(KeyListing page) {
         line(
                 response(page.header())

@@ -127,6 +127,23 @@ record ProtobufPrinter(CommandConsole console) implements ResultPrinter {
     }
 
     @Override
+    public void rangeStart(Header header, List<KeyValue> kvs) {
+        // Messages without separators are one message with the fields of all.
+        print(RangeResponse.newBuilder().setHeader(header(header)));
+        rangePage(kvs);
+    }
+
+    @Override
+    public void rangePage(List<KeyValue> kvs) {
+        kvs.forEach(kv -> print(RangeResponse.newBuilder().addKvs(toProto(kv))));
+    }
+
+    @Override
+    public void rangeEnd(boolean more, long count) {
+        print(RangeResponse.newBuilder().setMore(more).setCount(count));
+    }
+
+    @Override
     public void listing(KeyListing page) {
         var response = KeyListResponse.newBuilder().setHeader(header(page.header()));
         for (KeyListing.Entry entry : page.entries()) {

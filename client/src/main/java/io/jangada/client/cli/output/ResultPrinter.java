@@ -2,6 +2,7 @@ package io.jangada.client.cli.output;
 
 import io.jangada.client.KeyListing;
 import io.jangada.client.KeyUsage;
+import io.jangada.client.KeyValue;
 import io.jangada.client.Lease;
 import io.jangada.client.Maintenance;
 import io.jangada.client.MemberStatus;
@@ -35,6 +36,20 @@ public interface ResultPrinter {
     default void result(Result result) {
         throw unsupported();
     }
+
+    /**
+     * Begins the result of a get with its first page. With {@link #rangePage} for each further page
+     * and {@link #rangeEnd}, this prints the same as {@link #result}.
+     */
+    default void rangeStart(Result.Header header, List<KeyValue> kvs) {
+        rangePage(kvs);
+    }
+
+    default void rangePage(List<KeyValue> kvs) {
+        throw unsupported();
+    }
+
+    default void rangeEnd(boolean more, long count) {}
 
     /** Prints one page of {@code ls}. */
     void listing(KeyListing page);

@@ -51,6 +51,11 @@ public record SimplePrinter(CommandConsole console, boolean hex, boolean valueOn
     }
 
     @Override
+    public void rangePage(List<KeyValue> kvs) {
+        kvs.forEach(this::keyValue);
+    }
+
+    @Override
     public void listing(KeyListing page) {
         new KeyLevelRows(hex).of(page).forEach(this::alignedRow);
     }
