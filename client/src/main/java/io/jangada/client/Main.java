@@ -1,5 +1,6 @@
 package io.jangada.client;
 
+import io.jangada.api.internal.ToolMemoryGuard;
 import io.jangada.client.cli.CommandRunner;
 import io.jangada.client.cli.LibrarySettings;
 import io.jangada.client.cli.text.CommandConsole;
@@ -15,6 +16,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
+        ToolMemoryGuard.install();
         LibrarySettings.apply();
         CommandConsole console =
                 new CommandConsole(

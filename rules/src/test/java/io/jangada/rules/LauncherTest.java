@@ -523,6 +523,38 @@ final class LauncherTest {
         assertThat(heapFlags(run("server"))).isEmpty();
     }
 
+    /** The page cache, which fills the rest of the limit, does not count. */
+    @ParameterizedTest
+    @CsvSource({
+        "0::/a/b, a/memory.max, anon, shmem, file",
+        "4:memory:/a, memory/a/memory.limit_in_bytes, total_rss, total_shmem, shmem"
+    })
+    void toolFitsIntoWhatOtherProcessesLeave(
+            String cgroup, String file, String heap, String tmpfs, String ignored)
+            throws Exception {
+        joinCgroup(cgroup);
+        maven(building("server") + "; " + building("client"));
+        Path stat =
+                sandbox.write("system/sys/fs/cgroup/" + file, (1 << 30) + "\n")
+                        .resolveSibling("memory.stat");
+        String others = "\n%s %d\n%s %d\n".formatted(ignored, 100 << 20, tmpfs, 24 << 20);
+
+        Files.writeString(stat, heap + " " + (900 << 20) + others);
+        for (String tool : List.of("verify", "get")) {
+            assertThat(run(tool).out().lines())
+                    .contains("-Xmx34m", "-Djangada.tool.statFile=" + stat);
+        }
+
+        Files.writeString(stat, heap + " " + (970 << 20) + others);
+        assertFails(
+                run("get"),
+                "out of memory: this command needs 56 MiB, but other processes leave 30 of");
+        assertThat(run("verify").exit()).isEqualTo(2);
+        assertThat(heapFlags(run("server"))).containsExactly("-Xmx472m");
+        sandbox.environment().put("JANGADA_MEMORY_GUARD", "off");
+        assertThat(heapFlags(run("verify"))).containsExactly("-Xmx512m");
+    }
+
     /** Puts the launcher into a cgroup, on a host with 16 GiB. */
     private void joinCgroup(String line) throws IOException {
         sandbox.jdk("jvm/jdk", "25");

@@ -1,5 +1,6 @@
 package io.jangada.server;
 
+import io.jangada.api.internal.ToolMemoryGuard;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.frontend.tls.Sha1Signatures;
 import io.jangada.server.cli.BackupCommand;
@@ -65,6 +66,9 @@ public final class Main {
     public static void main(String[] arguments) throws InterruptedException {
         configureLibraries();
         boolean isServer = arguments.length > 0 && arguments[0].equals("server");
+        if (!isServer) {
+            ToolMemoryGuard.install();
+        }
         System.exit(
                 isServer ? serve(List.of(arguments).subList(1, arguments.length)) : run(arguments));
     }

@@ -19,7 +19,7 @@ final class LauncherHeapTest {
             """
             source ../jangada
             limit=$1 flags=(-XX:AOTCache=server.aot)
-            find_memory_limit() { limit_mib=$limit; }
+            find_memory_limit() { limit_mib=$limit free_mib=$limit; }
             add_memory_flags "$0"
             printf '%s\\n' "${flags[@]}"
             """;
