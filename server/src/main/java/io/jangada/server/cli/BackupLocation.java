@@ -27,8 +27,14 @@ import java.util.List;
 /** The continuous backup that a tool's {@code --from} names. */
 @SuppressWarnings("SystemOut")
 final class BackupLocation implements AutoCloseable {
-    private static final long ENGINE_BYTES = 64 << 20;
-    private static final long CACHE_BYTES = 16 << 20;
+    /** Under a memory limit, the launcher leaves about as much native memory as heap. */
+    private static final long ENGINE_BYTES =
+            Math.clamp(
+                    Runtime.getRuntime().maxMemory() / 2,
+                    RocksDbDirectory.MEMORY_BYTES_MIN,
+                    64 << 20);
+
+    private static final long CACHE_BYTES = ENGINE_BYTES / 4;
     private static final String ENGINE = "store";
 
     /** Uses a rebuilt store, which is closed afterwards. */

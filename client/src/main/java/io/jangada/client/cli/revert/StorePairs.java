@@ -1,13 +1,11 @@
 package io.jangada.client.cli.revert;
 
-import com.google.protobuf.ByteString;
-
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.KeyValue;
 import io.jangada.client.Operation;
 import io.jangada.client.Range;
-import io.jangada.client.Result;
+import io.jangada.client.cli.range.RangePages;
 import io.jangada.client.cli.text.CommandException;
 
 import org.jspecify.annotations.Nullable;
@@ -17,23 +15,12 @@ import java.util.Iterator;
 
 /** Reads a range of the cluster at one revision, a page at a time. */
 final class StorePairs implements PairSource {
-    private static final int FIRST_PAGE_KEYS = 16;
-    private static final int PAGE_KEYS_MAX = 1000;
-
-    /** A request limits only the keys, so each page is sized by the largest pair of the last. */
-    private static final int PAGE_BYTES = 4 << 20;
-
-    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
-
-    private final Client client;
+    private final RangePages pages;
     private final long revision;
-    private @Nullable Range unread;
     private Iterator<KeyValue> page = Collections.emptyIterator();
-    private long pageKeys = FIRST_PAGE_KEYS;
 
     StorePairs(Client client, Range range, long revision) {
-        this.client = client;
-        this.unread = range;
+        this.pages = new RangePages(client, Operation.Get.of(range).atRevision(revision));
         this.revision = revision;
     }
 
@@ -43,19 +30,18 @@ final class StorePairs implements PairSource {
 
     @Override
     public @Nullable KeyValue next() throws InterruptedException {
-        if (!page.hasNext() && unread != null) {
+        if (!page.hasNext() && pages.hasNext()) {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            readPage(unread);
+            readPage();
         }
         return page.hasNext() ? page.next() : null;
     }
 
-    private void readPage(Range range) {
-        Result.Get result;
+    private void readPage() {
         try {
-            result = client.get(Operation.Get.of(range).atRevision(revision).limit(pageKeys));
+            page = pages.next().kvs().iterator();
         } catch (CallException failure) {
             if (isCompacted(failure)) {
                 throw new CommandException(
@@ -66,15 +52,5 @@ final class StorePairs implements PairSource {
             }
             throw failure;
         }
-        page = result.kvs().iterator();
-        unread =
-                result.more()
-                        ? Range.between(result.kvs().getLast().key().concat(ZERO), range.end())
-                        : null;
-        long largest = 1;
-        for (KeyValue pair : result.kvs()) {
-            largest = Math.max(largest, (long) pair.key().size() + pair.value().size());
-        }
-        pageKeys = Math.clamp(PAGE_BYTES / largest, 1, Math.min(4 * pageKeys, PAGE_KEYS_MAX));
     }
 }
