@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.SdkHttpService;
+import software.amazon.awssdk.http.SystemPropertyTlsKeyManagersProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.utils.AttributeMap;
 
@@ -140,7 +141,7 @@ public final class S3HttpService implements SdkHttpService, SdkHttpClient.Builde
         };
     }
 
-    /** Trusts the runtime's CAs and those in {@code caFile}. */
+    /** Trusts the runtime's CAs and those in {@code caFile}, and presents the JVM's key store. */
     private static SSLSocketFactory socketFactory(@Nullable String caFile) {
         try {
             var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -159,7 +160,10 @@ public final class S3HttpService implements SdkHttpService, SdkHttpClient.Builde
                 trust.init(store);
             }
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
+            context.init(
+                    SystemPropertyTlsKeyManagersProvider.create().keyManagers(),
+                    trust.getTrustManagers(),
+                    null);
             return context.getSocketFactory();
         } catch (IOException unreadable) {
             throw new IllegalArgumentException(

@@ -1,16 +1,20 @@
 package io.jangada.backup.archive;
 
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 import io.jangada.testing.backup.AwsSettings;
 import io.jangada.testing.tls.TestCertificates;
+import io.jangada.tls.Demands;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Pem;
+import io.jangada.tls.Trust;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -36,10 +41,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
 
 /** The S3 client against a server with TLS, which confirms deletes and never reads an upload. */
 final class S3TlsTest {
     private static final String TRUST_STORE = "javax.net.ssl.trustStore";
+    private static final String KEY_STORE = "javax.net.ssl.keyStore";
     private static final String PASSWORD = "javax.net.ssl.trustStorePassword";
 
     private final CompletableFuture<Boolean> testEnded = new CompletableFuture<>();
@@ -62,13 +70,21 @@ final class S3TlsTest {
                 new KeyManager[] {
                     Identity.of(certificates.file("s3.crt"), certificates.file("s3.key"))
                 },
-                null,
+                new TrustManager[] {Trust.of(certificates.file("ca.crt"), null, Demands.NONE)},
                 null);
         int port = FreePorts.free();
         server =
                 HttpsServer.create(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
-        server.setHttpsConfigurator(new HttpsConfigurator(tls));
+        server.setHttpsConfigurator(
+                new HttpsConfigurator(tls) {
+                    @Override
+                    public void configure(HttpsParameters connecting) {
+                        SSLParameters parameters = tls.getDefaultSSLParameters();
+                        parameters.setNeedClientAuth(System.getProperty(KEY_STORE) != null);
+                        connecting.setSSLParameters(parameters);
+                    }
+                });
         server.createContext(
                 "/",
                 exchange -> {
@@ -88,6 +104,8 @@ final class S3TlsTest {
         server.stop(0);
         System.clearProperty(TRUST_STORE);
         System.clearProperty(PASSWORD);
+        System.clearProperty(KEY_STORE);
+        System.clearProperty(KEY_STORE + "Password");
     }
 
     private void trustTheServer() throws IOException, GeneralSecurityException {
@@ -115,6 +133,26 @@ final class S3TlsTest {
         } finally {
             runningUploads.decrementAndGet();
         }
+    }
+
+    @Test
+    void presentsTheCertificateOfTheJvmsKeyStore() throws Exception {
+        trustTheServer();
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        char[] password = "changeit".toCharArray();
+        store.setKeyEntry(
+                "client",
+                Pem.key(certificates.file("s3.key")),
+                password,
+                Pem.certificates(certificates.file("s3.crt")).toArray(Certificate[]::new));
+        try (OutputStream out = Files.newOutputStream(certificates.file("key.p12"))) {
+            store.store(out, password);
+        }
+        System.setProperty(KEY_STORE, certificates.file("key.p12").toString());
+        System.setProperty(KEY_STORE + "Password", "changeit");
+
+        assertThatNoException().isThrownBy(this::delete);
     }
 
     @Test
