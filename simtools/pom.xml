@@ -12,7 +12,7 @@
   <name>Jangada simtools</name>
   <description>The commands of the simulator, the model checker, mutation testing and the scoreboard. Not published.</description>
   <properties>
-    <!-- Java21IT runs a seed with these commands on JDK 21. -->
+    <!-- Java21IT runs a seed with these commands on JDK 21. Only the backup's simulation needs JDK 25. -->
     <maven.compiler.release>21</maven.compiler.release>
     <!-- Tests run seeds and mutants, each with the disks of up to seven members in memory. -->
     <test.heap>2g</test.heap>
@@ -21,6 +21,7 @@
     <!-- Other modules need this only to compile. This one also needs it at run time, to compile mutants. -->
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>compile</scope></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>backup</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>kubernetes</artifactId><scope>test</scope></dependency>

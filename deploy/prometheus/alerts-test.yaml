@@ -382,3 +382,31 @@ tests:
             exp_annotations:
               summary: The continuous backup of jangada is behind or failing.
               runbook: docs/continuous-backup.md#when-the-target-fails
+
+  - interval: 1m
+    input_series:
+      - series: jangada_backup_damaged_files_total{job="jangada", instance="a"}
+        values: 0x10 1x30
+    alert_rule_test:
+      - {alertname: JangadaBackupDamaged, eval_time: 9m, exp_alerts: []}
+      - alertname: JangadaBackupDamaged
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada}
+            exp_annotations:
+              summary: The continuous backup of jangada has a damaged file.
+              runbook: docs/continuous-backup.md#when-a-file-is-damaged
+
+  - interval: 1m
+    input_series:
+      - series: jangada_backup_last_verified_timestamp_seconds{job="jangada", instance="a"}
+        values: '-172200+0x400'
+    alert_rule_test:
+      - {alertname: JangadaBackupUnverified, eval_time: 365m, exp_alerts: []}
+      - alertname: JangadaBackupUnverified
+        eval_time: 375m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada}
+            exp_annotations:
+              summary: The continuous backup of jangada is overdue for verification.
+              runbook: docs/continuous-backup.md#when-a-file-is-damaged

@@ -192,3 +192,21 @@ groups:
         annotations:
           summary: The continuous backup of {{ $labels.job }} is behind or failing.
           runbook: docs/continuous-backup.md#when-the-target-fails
+
+      - alert: JangadaBackupDamaged
+        expr: max by (job) (increase(jangada_backup_damaged_files_total{job=~".*jangada.*"}[1h])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: The continuous backup of {{ $labels.job }} has a damaged file.
+          runbook: docs/continuous-backup.md#when-a-file-is-damaged
+
+      - alert: JangadaBackupUnverified
+        expr: time() - max by (job) (jangada_backup_last_verified_timestamp_seconds{job=~".*jangada.*"}) > 2 * 86400
+        for: 6h
+        labels:
+          severity: warning
+        annotations:
+          summary: The continuous backup of {{ $labels.job }} is overdue for verification.
+          runbook: docs/continuous-backup.md#when-a-file-is-damaged

@@ -7,6 +7,8 @@ import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.raft.Check;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
@@ -53,7 +55,7 @@ public record StoreBackupHeader(
         int clusterVersion)
         implements BackupHeader {
     static final long MAGIC = NodeBackupDecoder.SERVER_MAGIC;
-    static final int HEADER_BYTES = 512;
+    public static final int HEADER_BYTES = 512;
     static final int END_BYTES = 16;
 
     /** The format of a backup of cluster version 1, and the only one that 0.4.0 reads. */
@@ -89,6 +91,13 @@ public record StoreBackupHeader(
         to.putInt(CLUSTER_VERSION_OFFSET, initial ? 0 : clusterVersion);
         to.putInt(CRC_OFFSET, crc(to.slice(0, CRC_OFFSET)));
         return to.clear();
+    }
+
+    /** Returns null unless these bytes are an intact header. */
+    public static @Nullable StoreBackupHeader parse(ByteBuffer from) {
+        return from.remaining() == HEADER_BYTES && hasValidCrc(from) && hasValidSizes(from)
+                ? decode(from)
+                : null;
     }
 
     /** Decodes a header that passed {@link #hasValidCrc} and {@link #hasValidSizes}. */

@@ -2,6 +2,7 @@ package io.jangada.simtools;
 
 import static io.jangada.simtools.Main.print;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.gson.Gson;
@@ -24,7 +25,9 @@ import io.jangada.sim.world.World;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -145,6 +148,15 @@ final class SimCommand implements Callable<Integer> {
     @Nullable String variant;
 
     @Option(
+            names = "--backup",
+            description =
+                    "Simulate the continuous backup and its operator instead, on a model of the"
+                            + " replicated log.")
+    boolean backup;
+
+    @Spec @Nullable CommandSpec spec;
+
+    @Option(
             names = "--mutants",
             description =
                     "Run the mutants: insert each bug of simtools/mutants into the code and check"
@@ -227,6 +239,9 @@ final class SimCommand implements Callable<Integer> {
         if ((seeds != null && seeds < 1) || (minutes != null && minutes <= 0) || threads < 1) {
             return Main.fail("--seeds, --minutes and --threads must be positive");
         }
+        if (backup) {
+            return runBackup();
+        }
         boolean mutating = mutants || !mutantIds.isEmpty();
         boolean whole =
                 mutants
@@ -270,6 +285,17 @@ final class SimCommand implements Callable<Integer> {
             return Main.fail("no such file: " + missing.getMessage());
         }
         return seed == null ? runMany(chosen) : runOne(chosen, seed);
+    }
+
+    private int runBackup() throws InterruptedException {
+        for (var option : requireNonNull(spec).commandLine().getParseResult().matchedOptions()) {
+            if (!option.longestName().matches("--(backup|seeds?|from|threads|trace)")) {
+                return Main.fail("--backup cannot be combined with " + option.longestName());
+            }
+        }
+        return seed == null
+                ? BackupSeeds.run(from, seedCount(), threads, trace)
+                : BackupSeeds.run(seed, 1, 1, trace);
     }
 
     private SeedSelection select(Family faults, Profile members) {

@@ -2,6 +2,7 @@ package io.jangada.backup.archive;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 
 /** What a {@link BackupUploader} needs from its member. Thread-safe. */
 public interface BackupSource {
@@ -16,6 +17,9 @@ public interface BackupSource {
 
         /** Writes the file, after {@link #measure}. */
         void writeTo(OutputStream out) throws IOException;
+
+        /** Walks the store once, and returns its {@link HashFile#hash}. */
+        byte[] hash() throws IOException;
 
         /** Releases the snapshot, and makes the other methods throw. Any thread; idempotent. */
         @Override
@@ -32,8 +36,8 @@ public interface BackupSource {
     /** The random id of this member's data directory. */
     long incarnation();
 
-    /** Whether that is the incarnation of this member or of one of its peers. */
-    boolean isMemberIncarnation(long incarnation);
+    /** The incarnations of this member and of its peers, as far as it knows them. */
+    List<Long> memberIncarnations();
 
     boolean isLeader();
 

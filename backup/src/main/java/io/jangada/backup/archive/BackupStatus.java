@@ -15,6 +15,9 @@ import java.time.Instant;
  * @param error why the last attempt has failed; null if it has not
  * @param failures the failed attempts since the start
  * @param gaps how often this member lacked the changes that the target needed next
+ * @param lastVerified when this member last read back all that the newest moment needs; null if
+ *     never
+ * @param damagedFiles how many damaged files it has found
  */
 public record BackupStatus(
         String target,
@@ -25,4 +28,6 @@ public record BackupStatus(
         @Nullable Instant lastFull,
         @Nullable String error,
         long failures,
-        long gaps) {}
+        long gaps,
+        @Nullable Instant lastVerified,
+        long damagedFiles) {}

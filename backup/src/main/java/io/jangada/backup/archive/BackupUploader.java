@@ -1,5 +1,8 @@
 package io.jangada.backup.archive;
 
+import io.jangada.backup.archive.BackupFailures.Task;
+import io.jangada.backup.archive.TimelineSelector.Continuation;
+import io.jangada.backup.archive.TimelineWriter.Uploaded;
 import io.jangada.node.Clock;
 import io.jangada.node.Part;
 import io.jangada.transport.internal.text.ExceptionMessages;
@@ -11,7 +14,6 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
@@ -22,28 +24,24 @@ import java.util.function.IntSupplier;
  * last one to have them. The members share no state but the target: after any failure, the uploader
  * reads there where to continue.
  *
- * <p>A turn may block on the target. Full backups and retention run beside the turns, one job at a
- * time.
+ * <p>A turn may block on the target. {@link SnapshotJobs} and the {@link #upkeep} run beside the
+ * turns.
  */
 public final class BackupUploader implements Part, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(BackupUploader.class.getName());
 
     static final long UPLOAD_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** How often the timeline is listed again, which notices deleted files, and expired ones. */
+    /** How often the timeline is listed again, which notices deleted files. */
     static final long REVIEW_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(5);
-
-    /** Bounds the listing of a new leader, and the work of a restore. */
-    static final int FILES_PER_FULL_MAX = 20_000;
 
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long LEADERLESS_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final long FULL_BACKOFF_MAX_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final int CLOSE_ATTEMPTS = 3;
 
-    /** A piece of the snapshot, and the encoder's buffer for the next. */
-    private static final long SNAPSHOT_HEAP_BYTES = 2 << 20;
+    /** How long a former leader keeps its position, which spares it a listing if it is stopping. */
+    private static final long HANDOVER_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /**
      * @param fullInterval the time between full backups of a cluster that changes
@@ -55,42 +53,40 @@ public final class BackupUploader implements Part, AutoCloseable {
     public record Environment(
             Clock clock, InstantSource wallClock, IntSupplier random, Executor jobs) {}
 
-    private interface Work {
-        void run() throws IOException;
-    }
-
-    /** A full backup with its snapshot, or else a run of retention. */
-    private record Job(CompletableFuture<Void> done, @Nullable FullBackup full, Runnable cancel) {}
-
     /** What {@link #status} needs of the last turn. */
-    private record Progress(BackupStatus status, long levelAtNanos) {}
+    private record Progress(
+            boolean isUploading,
+            @Nullable Moment newest,
+            @Nullable FullBackup full,
+            long gaps,
+            long levelAtNanos) {}
 
     private final BackupTarget target;
     private final BackupSource source;
     private final ChangeSpool spool;
-    private final Schedule schedule;
     private final Environment environment;
+    private final BackupFailures failures;
+    private final SnapshotJobs jobs;
+    private final BackupUpkeep upkeep;
+    private final ClockStepDetector clockSteps;
 
     private boolean uploading;
+    private boolean wasLeader;
     private @Nullable TimelineWriter writer;
-    private @Nullable Job job;
-    private @Nullable String uploadError;
-    private @Nullable String fullError;
-    private @Nullable String retentionError;
-    private long failures;
     private long gaps;
-    private long loggedNanos;
     private long leaderSeenNanos;
     private long nextUploadNanos;
     private long nextReviewNanos;
-    private long nextFullNanos;
-    private long fullBackoffNanos;
-    private boolean isRetentionDue;
 
     /** When the target last had everything that this member had applied. */
     private long levelAtNanos;
 
     private volatile Progress progress;
+
+    /** The newest moment that the target could restore when this member last knew. */
+    private volatile @Nullable Moment saved;
+
+    private volatile boolean isSavedAtClose;
 
     public BackupUploader(
             BackupTarget target,
@@ -101,26 +97,34 @@ public final class BackupUploader implements Part, AutoCloseable {
         this.target = target;
         this.source = source;
         this.spool = spool;
-        this.schedule = schedule;
+        this.failures = new BackupFailures(target, environment.clock());
+        this.jobs = new SnapshotJobs(source, schedule.fullInterval(), environment, failures);
+        this.upkeep = new BackupUpkeep(schedule, environment, failures);
+        this.clockSteps = new ClockStepDetector(environment.clock(), environment.wallClock());
         this.environment = environment;
         long now = environment.clock().now();
         this.leaderSeenNanos = now;
-        this.nextFullNanos = now;
         this.nextReviewNanos = now;
-        this.progress = captureProgress();
+        this.progress = new Progress(false, null, null, 0, now);
+    }
+
+    /** The part that deletes and verifies files. It may block, and needs turns of its own. */
+    public Part upkeep() {
+        return upkeep;
     }
 
     @Override
     public boolean turn() {
         long now = environment.clock().now();
+        observe();
         followRole(now);
-        finishJob();
         if (isLevel()) {
             levelAtNanos = now;
         }
-        progress = captureProgress();
+        publish();
         if (!uploading && now - nextReviewNanos >= 0) {
             nextReviewNanos = now + REVIEW_INTERVAL_NANOS;
+            writer = null;
             locateTarget();
         }
         if (!uploading || now - nextUploadNanos < 0) {
@@ -129,7 +133,7 @@ public final class BackupUploader implements Part, AutoCloseable {
         boolean more = false;
         try {
             more = upload(now);
-            uploadError = report(uploadError, null);
+            failures.onSuccess(Task.UPLOAD);
         } catch (TimelineWriter.GapException gap) {
             gaps++;
             LOG.log(
@@ -138,12 +142,11 @@ public final class BackupUploader implements Part, AutoCloseable {
                             .formatted(target, gap.getMessage()));
             more = true;
         } catch (IOException | RuntimeException failure) {
-            uploadError =
-                    report(uploadError, "uploading failed: " + ExceptionMessages.describe(failure));
+            failures.onFailure(Task.UPLOAD, failure);
             nextUploadNanos = environment.clock().now() + RETRY_NANOS;
             nextReviewNanos = now;
         }
-        progress = captureProgress();
+        publish();
         return more;
     }
 
@@ -165,22 +168,28 @@ public final class BackupUploader implements Part, AutoCloseable {
         }
     }
 
+    private void observe() {
+        spool.lineage().addMembers(source.memberIncarnations());
+        clockSteps.observe(spool.coverage().lastIndex());
+        jobs.finish();
+    }
+
     private void followRole(long now) {
         boolean isLeader = source.isLeader();
         leaderSeenNanos = source.knowsLeader() ? now : leaderSeenNanos;
         boolean wanted = isLeader || now - leaderSeenNanos >= LEADERLESS_NANOS;
-        if (!isLeader && job != null) {
-            job.cancel().run();
-            if (writer != null) {
-                writer.onFullFailed();
-            }
-            job = null;
+        if (!isLeader) {
+            jobs.cancel();
+        } else if (!wasLeader) {
+            nextReviewNanos = now; // Another leader may have written while this member was cut off.
         }
+        wasLeader = isLeader;
         if (wanted != uploading) {
             uploading = wanted;
-            writer = null;
-            uploadError = fullError = retentionError = null;
-            nextUploadNanos = nextReviewNanos = levelAtNanos = now;
+            writer = wanted ? null : writer;
+            failures.clear();
+            nextUploadNanos = levelAtNanos = now;
+            nextReviewNanos = wanted ? now : now + HANDOVER_NANOS;
         }
     }
 
@@ -192,226 +201,186 @@ public final class BackupUploader implements Part, AutoCloseable {
     /** Returns whether more is due at once. */
     private boolean upload(long now) throws IOException {
         // A full backup in progress is not in the listing yet, so it postpones the review.
-        boolean isFullRunning = job != null && job.full() != null;
-        if (writer == null || (now - nextReviewNanos >= 0 && !isFullRunning)) {
-            review(now);
+        if (writer == null || (now - nextReviewNanos >= 0 && !jobs.isFullRunning())) {
+            review(now, source.isLeader());
         }
         TimelineWriter current = writer;
         if (current == null) {
             nextUploadNanos = now + UPLOAD_INTERVAL_NANOS;
             return false;
         }
-        if (source.isLeader() && job == null) {
-            startJob(current, now);
-        }
+        failures.attempt(Task.CLOCK, () -> clockSteps.upload(current.timeline()));
         long applied = spool.coverage().lastIndex();
-        long bytes = current.uploadChanges(Long.MAX_VALUE);
+        if (source.isLeader()) {
+            replaceDamagedFile(current);
+            jobs.startIfDue(current, applied);
+        }
+        Uploaded uploaded = current.uploadChanges(Long.MAX_VALUE);
         Moment restorable = current.restorable();
         if (restorable != null && restorable.index() >= applied) {
             levelAtNanos = now;
         }
-        boolean more = bytes >= TimelineWriter.FILE_BYTES_MAX;
-        nextUploadNanos = bytes == 0 || more ? now : now + UPLOAD_INTERVAL_NANOS;
-        return more;
+        nextUploadNanos = uploaded == Uploaded.ALL ? now + UPLOAD_INTERVAL_NANOS : now;
+        return uploaded == Uploaded.SOME;
     }
 
-    private void review(long now) throws IOException {
-        boolean isLeader = source.isLeader();
-        TimelineSelector.Tail tail = new TimelineSelector(target, source, spool).find(isLeader);
-        if (tail == null && isLeader) {
-            Instant created = environment.wallClock().instant();
-            int random = environment.random().getAsInt();
-            Timeline timeline = Timeline.create(target, source.clusterId(), created, random);
-            tail = new TimelineSelector.Tail(timeline, null, null, 0);
+    private void replaceDamagedFile(TimelineWriter current) throws IOException {
+        BackupVerifier.Broken damage = upkeep.takeDamage();
+        if (damage != null && damage.timeline().equals(current.timeline())) {
+            jobs.requestFull();
+            if (damage.file() instanceof ChangeFile file) {
+                current.uploadAgain(file);
+            }
         }
-        Moment expected = writer == null ? null : writer.restorable();
-        writer = tail == null ? null : new TimelineWriter(tail, source, spool);
-        Moment found = tail == null ? null : tail.newest();
-        if (isLeader && expected != null && (found == null || found.index() < expected.index())) {
+    }
+
+    private void review(long now, boolean isLeader) throws IOException {
+        TimelineWriter previous = writer;
+        TimelineSelector.Selected selected =
+                new TimelineSelector(target, source, spool, previous).find(isLeader);
+        if (selected == null && isLeader) {
+            Timeline timeline = emptyTimeline(previous);
+            selected =
+                    new TimelineSelector.Selected(
+                            TimelineTail.ofNew(timeline), Continuation.NEEDS_FULL);
+        }
+        nextReviewNanos = now + REVIEW_INTERVAL_NANOS;
+        Moment found = selected == null ? null : selected.tail().newest();
+        saved = found;
+        if (selected == null || selected.continuation() == Continuation.AHEAD) {
+            writer = null;
+            return;
+        }
+        writer = new TimelineWriter(selected.tail(), source, spool);
+        spool.lineage().choose(selected.tail().timeline());
+        if (selected.continuation() == Continuation.NEEDS_FULL) {
+            jobs.requestFull();
+        }
+        if (previous == null) {
+            clockSteps.discardBefore(found == null ? Long.MAX_VALUE : found.index());
+        } else if (isLeader
+                && previous.restorable() instanceof Moment expected
+                && (found == null || found.index() < expected.index())) {
             LOG.log(
                     Level.WARNING,
                     "files that the continuous backup in %s had up to %s are missing or damaged; replacing them"
                             .formatted(target, expected));
         }
-        nextReviewNanos = now + REVIEW_INTERVAL_NANOS;
-        isRetentionDue = true;
     }
 
-    private void startJob(TimelineWriter current, long now) throws IOException {
-        // Retention comes first, since it may make the room that a full backup lacks.
-        if (isRetentionDue && current.full() != null) {
-            isRetentionDue = false;
-            Instant cutoff = environment.wallClock().instant().minus(schedule.retention());
-            job =
-                    new Job(
-                            submit(() -> Retention.apply(current.timeline(), cutoff)),
-                            null,
-                            () -> {});
-        } else if (isFullDue(current) && now - nextFullNanos >= 0) {
-            startFull(current, now);
+    private Timeline emptyTimeline(@Nullable TimelineWriter previous) throws IOException {
+        // A hash may have been written since the target was emptied, and would stay as a timeline.
+        if (previous != null && TimelineTail.read(previous.timeline(), spool.lineage()) == null) {
+            return previous.timeline();
         }
+        Instant created = environment.wallClock().instant();
+        Timeline timeline =
+                Timeline.create(
+                        target, source.clusterId(), created, environment.random().getAsInt());
+        LOG.log(Level.INFO, "the continuous backup starts the timeline " + timeline);
+        return timeline;
     }
 
-    private boolean isFullDue(TimelineWriter current) {
-        FullBackup full = current.full();
-        if (full == null || current.isBroken() || current.filesSinceFull() >= FILES_PER_FULL_MAX) {
-            return true;
+    private void publish() {
+        TimelineWriter current = uploading ? writer : null;
+        FullBackup full = current == null ? null : current.full();
+        Moment newest = current == null ? null : current.restorable();
+        progress = new Progress(uploading, newest, full, gaps, levelAtNanos);
+        if (current != null) {
+            saved = newest;
         }
-        Duration age = Duration.between(full.moment().time(), environment.wallClock().instant());
-        return age.compareTo(schedule.fullInterval()) >= 0
-                && full.moment().index() < spool.coverage().lastIndex();
+        upkeep.follow(
+                current == null || full == null || newest == null || !source.isLeader()
+                        ? null
+                        : new BackupUpkeep.Stored(
+                                current.timeline(),
+                                full,
+                                newest.index(),
+                                !jobs.isFullNeeded(current),
+                                !clockSteps.hasPending()));
     }
 
-    private void startFull(TimelineWriter current, long now) throws IOException {
-        boolean isRetry = fullError != null || current.isBroken();
-        BackupSource.Snapshot snapshot = source.takeSnapshot();
-        try {
-            long millis = environment.wallClock().millis();
-            Moment moment = new Moment(snapshot.index(), snapshot.revision(), millis);
-            current.beginFull(moment);
-            FullBackup full = new FullBackup(moment, source.incarnation());
-            String path = current.timeline().prefix() + full.path();
-            job = new Job(submit(() -> writeFull(path, snapshot)), full, snapshot::close);
-        } catch (IOException | RuntimeException failed) {
-            snapshot.close();
-            throw failed;
-        }
-        // Each full backup reads the whole store, so those that fail or are overtaken back off.
-        fullBackoffNanos =
-                isRetry && now - nextFullNanos < FULL_BACKOFF_MAX_NANOS
-                        ? Math.clamp(2 * fullBackoffNanos, POLL_NANOS, FULL_BACKOFF_MAX_NANOS)
-                        : POLL_NANOS;
-        nextFullNanos = now + fullBackoffNanos;
+    /** Never waits for the target, so the lag also grows while a turn does. Any thread. */
+    public BackupStatus status() {
+        Progress last = progress;
+        Moment newest = last.newest();
+        FullBackup full = last.full();
+        long unsaved = spool.coverage().lastIndex() - (newest == null ? 0 : newest.index());
+        boolean isBehind = last.isUploading() && (newest == null || unsaved > 0);
+        return new BackupStatus(
+                target.toString(),
+                last.isUploading(),
+                Duration.ofNanos(isBehind ? environment.clock().now() - last.levelAtNanos() : 0),
+                isBehind ? unsaved : 0,
+                newest,
+                full == null ? null : full.moment().time(),
+                last.isUploading() ? failures.firstError() : null,
+                failures.count(),
+                last.gaps(),
+                upkeep.lastVerified(),
+                upkeep.damagedFiles());
     }
 
-    private void writeFull(String path, BackupSource.Snapshot snapshot) throws IOException {
-        try (snapshot) {
-            long bytes = snapshot.measure();
-            BackupSource.Charge memory =
-                    source.charge(target.writeBufferBytes(bytes) + SNAPSHOT_HEAP_BYTES);
-            try {
-                target.write(path, bytes, snapshot::writeTo);
-            } finally {
-                memory.release();
+    /**
+     * Uploads the last changes, whatever the member's role: when a whole cluster stops, leadership
+     * passes to members that are stopping too.
+     */
+    @Override
+    public void close() {
+        try (target) {
+            upkeep.follow(null);
+            observe();
+            jobs.cancel();
+            long applied = spool.coverage().lastIndex();
+            for (int attempt = 0; attempt < CLOSE_ATTEMPTS && !isSavedAtClose; attempt++) {
+                boolean reviews = attempt > 0 || writer == null || failures.isFailing(Task.UPLOAD);
+                failures.attempt(Task.UPLOAD, () -> uploadRest(applied, reviews));
             }
         }
     }
 
-    private CompletableFuture<Void> submit(Work work) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        environment
-                .jobs()
-                .execute(() -> {
-                    try {
-                        work.run();
-                        done.complete(null);
-                    } catch (IOException | RuntimeException | OutOfMemoryError failure) {
-                        done.completeExceptionally(failure);
-                    }
-                });
-        return done;
+    private void uploadRest(long applied, boolean reviews) throws IOException {
+        if (reviews) {
+            review(environment.clock().now(), source.isLeader());
+        }
+        TimelineWriter current = writer;
+        if (current != null) {
+            try {
+                current.uploadUpTo(applied);
+            } catch (TimelineWriter.GapException gap) {
+                if (!source.isLeader()) {
+                    throw gap;
+                }
+            }
+            failures.attempt(Task.CLOCK, () -> clockSteps.upload(current.timeline()));
+            if (!current.isComplete() && source.isLeader()) {
+                jobs.startFull(current, Runnable::run);
+                jobs.finish();
+            }
+            saved = current.restorable();
+        }
+        isSavedAtClose = saved instanceof Moment newest && newest.index() >= applied;
     }
 
-    private void finishJob() {
-        Job ended = job;
-        if (ended == null || !ended.done().isDone() || writer == null) {
-            return;
-        }
-        job = null;
-        String cause =
-                ended.done().isCompletedExceptionally()
-                        ? ExceptionMessages.describe(ended.done().exceptionNow())
-                        : null;
-        FullBackup full = ended.full();
-        if (full == null) {
-            retentionError =
-                    report(
-                            retentionError,
-                            cause == null ? null : "deleting expired files failed: " + cause);
-            return;
-        }
-        fullError = report(fullError, cause == null ? null : "a full backup failed: " + cause);
-        if (cause != null) {
-            writer.onFullFailed();
-            return;
-        }
-        writer.onFullStored(full);
-        isRetentionDue = true;
-        LOG.log(
-                Level.INFO,
-                "stored a full backup of " + full.moment() + " in " + writer.timeline());
-    }
-
-    /** Logs a series of failures once a minute and at its end, and returns {@code error}. */
-    private @Nullable String report(@Nullable String previous, @Nullable String error) {
-        if (error != null) {
-            failures++;
-        }
-        long now = environment.clock().now();
-        if (error != null && (previous == null || now - loggedNanos >= LOG_INTERVAL_NANOS)) {
-            loggedNanos = now;
-            LOG.log(Level.WARNING, "continuous backup to " + target + ": " + error + "; retrying");
-        } else if (previous != null && error == null) {
-            LOG.log(Level.INFO, "continuous backup to " + target + " works again");
-        }
-        return error;
-    }
-
-    private Progress captureProgress() {
-        FullBackup full = writer == null ? null : writer.full();
-        String error =
-                uploadError != null ? uploadError : fullError != null ? fullError : retentionError;
-        return new Progress(
-                new BackupStatus(
-                        target.toString(),
-                        uploading,
-                        Duration.ZERO,
-                        0,
-                        writer == null ? null : writer.restorable(),
-                        full == null ? null : full.moment().time(),
-                        error,
-                        failures,
-                        gaps),
-                levelAtNanos);
-    }
-
-    /** Never blocks, so the lag also grows while a turn waits for the target. Any thread. */
-    public BackupStatus status() {
-        Progress last = progress;
-        BackupStatus known = last.status();
-        Moment newest = known.newest();
-        long unsaved = spool.coverage().lastIndex() - (newest == null ? 0 : newest.index());
-        if (!known.isUploading() || (newest != null && unsaved <= 0)) {
-            return known;
-        }
-        return new BackupStatus(
-                known.target(),
-                true,
-                Duration.ofNanos(environment.clock().now() - last.levelAtNanos()),
-                unsaved,
-                newest,
-                known.lastFull(),
-                known.error(),
-                known.failures(),
-                known.gaps());
-    }
-
-    /** Uploads the last changes, so that a cluster that is stopped has a complete backup. */
-    @Override
-    public void close() {
-        finishJob();
-        if (job != null) {
-            job.cancel().run();
-        }
+    /** Says what {@link #close} has not uploaded so far; null if nothing is left. Any thread. */
+    public @Nullable String describeUnsaved() {
+        Moment newest = saved;
         long applied = spool.coverage().lastIndex();
-        try {
-            while (writer != null && uploadError == null && writer.uploadChanges(applied) > 0) {}
-        } catch (IOException failure) {
-            report(
-                    null,
-                    "uploading the last changes failed: " + ExceptionMessages.describe(failure));
-        } finally {
-            target.close();
+        if (isSavedAtClose || applied <= (newest == null ? 0 : newest.index())) {
+            return null;
         }
+        String error = failures.firstError();
+        return "the continuous backup in %s has unsaved changes, unless another member uploads them: %s%s"
+                .formatted(
+                        target,
+                        newest == null
+                                ? "none of the log entries up to "
+                                        + applied
+                                        + " is known to be saved"
+                                : "the "
+                                        + (applied - newest.index())
+                                        + " log entries after "
+                                        + newest,
+                        error == null ? "" : "; " + error);
     }
 }

@@ -31,6 +31,11 @@ record ChangeFile(long folder, long afterIndex, Moment last, long writer) {
         return FOLDER + Timeline.padded(folder) + "/";
     }
 
+    /** Whether the file has the entry after {@code index}. */
+    boolean continues(long index) {
+        return afterIndex <= index && index < last.index();
+    }
+
     /** The path within the timeline. */
     String path() {
         return folderPath(folder)

@@ -13,6 +13,9 @@ import java.util.zip.CRC32C;
 final class ChangeReader implements Closeable {
     private static final int BUFFER_BYTES = 64 << 10;
 
+    /** Above the largest request that a member can be configured to accept. */
+    private static final int COMMAND_BYTES_MAX = 65 << 20;
+
     private final InputStream in;
     private final CRC32C crc = new CRC32C();
     private long lastIndex;
@@ -49,13 +52,30 @@ final class ChangeReader implements Closeable {
 
     /** A file has no end marker: the caller knows its last index. */
     Change next() throws IOException {
+        return readRecord(/* keepsCommand= */ true);
+    }
+
+    /** Checks the records up to {@code index} in constant memory, and returns the bytes read. */
+    long verifyUpTo(long index) throws IOException {
+        while (lastIndex < index) {
+            readRecord(/* keepsCommand= */ false);
+        }
+        return offset;
+    }
+
+    private Change readRecord(boolean keepsCommand) throws IOException {
         long start = offset;
         crc.update(ByteBuffer.allocate(Long.BYTES).putLong(lastIndex).flip());
         ByteBuffer fields = ByteBuffer.wrap(read(ChangeWriter.FIELD_BYTES));
         Moment moment = new Moment(fields.getLong(), fields.getLong(), fields.getLong());
         long earliestMillis = fields.getLong();
-        byte[] command = read(Math.max(0, fields.getInt()));
-        if (!isChecksumNext()) {
+        int length = fields.getInt();
+        boolean isPlausible = length >= 0 && length <= COMMAND_BYTES_MAX;
+        byte[] command = {};
+        for (int left = length; isPlausible && left > 0; left -= command.length) {
+            command = read(keepsCommand ? left : Math.min(left, BUFFER_BYTES));
+        }
+        if (!isPlausible || !isChecksumNext()) {
             throw new DamagedFileException("the record at byte " + start + " is corrupt");
         }
         lastIndex = moment.index();

@@ -1,29 +1,23 @@
 package io.jangada.backup.archive;
 
-import io.jangada.node.storage.FileDisk;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.BufferedOutputStream;
-import java.io.FileInputStream;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The newest commands that this member has applied, in a bounded ring of files on its own disk.
- * Every member keeps one, so a new leader has what its predecessor did not upload. Nothing is
+ * Every member keeps one, so a new leader has what its predecessor did not upload. No change is
  * fsynced: a spool that has lost changes costs a full backup, and never a wrong one.
  *
- * <p>The apply thread writes. Any thread may call {@link #coverage} and {@link #read}.
+ * <p>The apply thread writes. Any thread may call {@link #coverage} and {@link #readAfter}.
  */
 public final class ChangeSpool implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ChangeSpool.class.getName());
@@ -40,18 +34,10 @@ public final class ChangeSpool implements AutoCloseable {
      *
      * @param files the index that each file follows, in ascending order
      */
-    record Coverage(long afterIndex, long lastIndex, List<Long> files) {
-        boolean continues(long index) {
-            return afterIndex <= index;
-        }
-    }
+    record Coverage(long afterIndex, long lastIndex, List<Long> files) {}
 
-    /** Receives changes in order, until it returns false. */
-    interface Visitor {
-        boolean visit(Change change) throws IOException;
-    }
-
-    private final Path directory;
+    private final SpoolDisk disk;
+    private final Lineage lineage;
     private final long clusterId;
     private final long bytesMax;
     private final InstantSource wallClock;
@@ -70,38 +56,57 @@ public final class ChangeSpool implements AutoCloseable {
     private boolean interrupted;
 
     /**
+     * What an earlier run has recorded beyond {@link #lastIndex}, up to {@link #recordedIndex}. The
+     * log may have lost those entries, so each counts only once it is applied again.
+     */
+    private @Nullable SpoolCursor unconfirmed;
+
+    private long recordedIndex;
+
+    /**
      * Opens the spool that an earlier run has left, if it leads up to the store.
      *
      * @param storedIndex the last entry that the store holds
      */
     public ChangeSpool(
-            Path directory,
+            SpoolDisk disk,
             long clusterId,
             long bytesMax,
             long storedIndex,
             InstantSource wallClock) {
-        this.directory = directory;
+        this.disk = disk;
+        this.lineage = new Lineage(disk);
         this.clusterId = clusterId;
         this.bytesMax = bytesMax;
         this.wallClock = wallClock;
-        try (Stream<Path> found = Files.list(directory)) {
-            files =
-                    found.map(file -> file.getFileName().toString())
-                            .filter(name -> name.matches("0\\d{18}"))
-                            .map(Long::valueOf)
-                            .sorted()
-                            .toList();
+        try {
+            files = listFiles(disk);
         } catch (IOException _) {
             // The first write creates the directory, or reports why it cannot.
         }
-        lastIndex = files.isEmpty() ? -1 : findLastIndex(files.getLast());
-        skipTo(storedIndex);
+        lastIndex = storedIndex;
+        recordedIndex = files.isEmpty() ? -1 : findLastIndex(files.getLast());
+        if (recordedIndex < storedIndex || storedIndex < files.getFirst()) {
+            clear();
+        } else if (recordedIndex > storedIndex) {
+            Coverage recorded = new Coverage(files.getFirst(), recordedIndex, files);
+            unconfirmed = new SpoolCursor(disk, clusterId, recorded, storedIndex);
+        }
         publish();
+    }
+
+    private static List<Long> listFiles(SpoolDisk disk) throws IOException {
+        return disk.list().stream()
+                .filter(name -> name.matches("0\\d{18}"))
+                .map(Long::valueOf)
+                .sorted()
+                .toList();
     }
 
     private long findLastIndex(long file) {
         long found = -1;
-        try (ChangeReader reader = open(file)) {
+        try (ChangeReader reader =
+                new ChangeReader(disk.read(Timeline.padded(file)), clusterId, file)) {
             found = file;
             while (true) {
                 found = reader.next().moment().index();
@@ -161,14 +166,19 @@ public final class ChangeSpool implements AutoCloseable {
             return;
         }
         long nowMillis = wallClock.millis();
+        Change change = new Change(new Moment(index, revision, nowMillis), caughtUpMillis, command);
+        if (unconfirmed != null) {
+            confirm(unconfirmed, change);
+            if (index == lastIndex) {
+                return;
+            }
+        }
         try {
             ChangeWriter current = writer;
             if (current != null || Math.abs(nowMillis - failedAtMillis) >= RETRY_MILLIS) {
                 if (current == null || fileBytes >= Math.min(FILE_BYTES_MAX, bytesMax / 8)) {
                     current = startFile();
                 }
-                Change change =
-                        new Change(new Moment(index, revision, nowMillis), caughtUpMillis, command);
                 current.write(change);
                 fileBytes += ChangeWriter.encodedBytes(change);
             }
@@ -178,30 +188,49 @@ public final class ChangeSpool implements AutoCloseable {
         lastIndex = index;
     }
 
+    /** Advances over what the earlier run has recorded up to the change, or else discards it. */
+    private void confirm(SpoolCursor recorded, Change change) {
+        try {
+            if (recorded.compare(change) == HistoryMatch.DIFFERENT) {
+                LOG.log(
+                        Level.WARNING,
+                        "the log up to entry %d differs from what this member applied before its restart"
+                                .formatted(change.moment().index()));
+                lineage.markRewritten();
+                clear();
+                return;
+            }
+            lastIndex = Math.min(change.moment().index(), recordedIndex);
+            if (lastIndex == recordedIndex) {
+                closeUnconfirmed();
+            }
+        } catch (IOException _) {
+            clear();
+        }
+    }
+
+    private void closeUnconfirmed() {
+        if (unconfirmed != null) {
+            unconfirmed.close();
+            unconfirmed = null;
+        }
+    }
+
     private ChangeWriter startFile() throws IOException {
         if (out != null) {
             out.close();
         }
-        if (!Files.isDirectory(directory)) {
-            FileDisk.create(directory.toAbsolutePath()); // Only its owner can enter it.
-        }
         List<Long> kept = new ArrayList<>(files);
         kept.remove(Long.valueOf(lastIndex));
         kept.add(lastIndex);
-        // A stream, unlike a channel, is not closed by an interrupt.
-        out =
-                new BufferedOutputStream(
-                        new FileOutputStream(path(lastIndex).toFile()), BUFFER_BYTES);
+        out = new BufferedOutputStream(disk.create(Timeline.padded(lastIndex)), BUFFER_BYTES);
         writer = new ChangeWriter(out, clusterId, lastIndex);
         fileBytes = 0;
         long used = kept.stream().mapToLong(this::chargedBytes).sum();
-        long limit =
-                Math.min(
-                        bytesMax,
-                        (used + directory.toFile().getUsableSpace()) / FREE_SPACE_DIVISOR);
+        long limit = Math.min(bytesMax, (used + disk.usableBytes()) / FREE_SPACE_DIVISOR);
         while (used > limit && kept.size() > FILES_MIN) {
             used -= chargedBytes(kept.getFirst());
-            Files.deleteIfExists(path(kept.removeFirst()));
+            disk.delete(Timeline.padded(kept.removeFirst()));
         }
         files = List.copyOf(kept);
         return writer;
@@ -209,14 +238,14 @@ public final class ChangeSpool implements AutoCloseable {
 
     /** Each start begins a file, so a minimum bounds their number. */
     private long chargedBytes(long file) {
-        return Math.max(bytesMax >> 12, path(file).toFile().length());
+        return Math.max(bytesMax >> 12, disk.size(Timeline.padded(file)));
     }
 
     private void giveUp(IOException failure) {
         LOG.log(
                 Level.WARNING,
                 "cannot record changes for the continuous backup in %s: %s; trying again in %d s"
-                        .formatted(directory, failure.getMessage(), RETRY_MILLIS / 1000));
+                        .formatted(disk, failure.getMessage(), RETRY_MILLIS / 1000));
         failedAtMillis = wallClock.millis();
         clear();
     }
@@ -224,17 +253,34 @@ public final class ChangeSpool implements AutoCloseable {
     private void clear() {
         close();
         files = List.of();
-        delete(directory);
+        delete(disk);
     }
 
     /** Frees the disk space of a spool that is not open. */
-    public static void delete(Path directory) {
-        try (Stream<Path> found = Files.list(directory)) {
-            for (Path file : found.toList()) {
-                Files.deleteIfExists(file);
-            }
+    public static void delete(SpoolDisk disk) {
+        try {
+            deleteFiles(disk);
         } catch (IOException _) {
-            // There is none, or a reader will notice that a file does not lead up to the next.
+            // A reader will notice that a file does not lead up to the next.
+        }
+    }
+
+    /**
+     * Tells a spool that is not open that its member's log is about to lose entries. The member
+     * then continues no timeline without new proof.
+     */
+    public static void markRewritten(SpoolDisk disk) throws IOException {
+        new Lineage(disk).markRewritten();
+        deleteFiles(disk);
+    }
+
+    private static void deleteFiles(SpoolDisk disk) throws IOException {
+        List<Long> found = listFiles(disk);
+        for (long file : found) {
+            disk.delete(Timeline.padded(file));
+        }
+        if (!found.isEmpty()) {
+            disk.sync(); // A power cut must not bring back the changes of another history.
         }
     }
 
@@ -246,50 +292,19 @@ public final class ChangeSpool implements AutoCloseable {
         return coverage;
     }
 
-    /**
-     * Visits the changes after {@code afterIndex}, as far as they are committed.
-     *
-     * @throws IOException if the spool has lost any of them
-     */
-    void read(long afterIndex, Visitor visitor) throws IOException {
-        Coverage covered = coverage;
-        if (!covered.continues(afterIndex)) {
-            throw new IOException(
-                    "this member no longer has the changes after entry " + afterIndex);
-        }
-        List<Long> starts = covered.files();
-        for (int i = 0; i < starts.size(); i++) {
-            long end = i + 1 < starts.size() ? starts.get(i + 1) : covered.lastIndex();
-            if (end > afterIndex && !readFile(starts.get(i), afterIndex, end, visitor)) {
-                return;
-            }
-        }
+    Lineage lineage() {
+        return lineage;
     }
 
-    private boolean readFile(long file, long afterIndex, long end, Visitor visitor)
-            throws IOException {
-        try (ChangeReader reader = open(file)) {
-            while (reader.lastIndex() < end) {
-                Change change = reader.next();
-                if (change.moment().index() > afterIndex && !visitor.visit(change)) {
-                    return false;
-                }
-            }
-            return true;
-        }
-    }
-
-    private ChangeReader open(long file) throws IOException {
-        return new ChangeReader(new FileInputStream(path(file).toFile()), clusterId, file);
-    }
-
-    private Path path(long file) {
-        return directory.resolve(Timeline.padded(file));
+    /** Reads the changes after that entry, as far as they are committed now. */
+    SpoolCursor readAfter(long index) {
+        return new SpoolCursor(disk, clusterId, coverage, index);
     }
 
     /** Call it when the apply thread has ended. */
     @Override
     public void close() {
+        closeUnconfirmed();
         OutputStream open = out;
         out = null;
         writer = null;

@@ -1,5 +1,7 @@
 package io.jangada.backup.archive;
 
+import io.jangada.backup.StoreBackupHeader;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.regex.Matcher;
@@ -36,6 +38,15 @@ public record FullBackup(Moment moment, long writer) {
                 + "-t"
                 + moment.timeMillis()
                 + "-%016x".formatted(writer);
+    }
+
+    void requireHeader(Timeline timeline, StoreBackupHeader header) throws DamagedFileException {
+        if (header.clusterId() != timeline.clusterId()
+                || header.index() != moment.index()
+                || header.revision() != moment.revision()) {
+            throw new DamagedFileException(
+                    "its header names another cluster or position than its path");
+        }
     }
 
     /** The path within the timeline. */

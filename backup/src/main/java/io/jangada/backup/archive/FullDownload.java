@@ -5,37 +5,45 @@ import io.jangada.backup.InvalidBackupException;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.util.function.LongConsumer;
 
 /** Copies a full backup before it is read, which tells a damaged file from a failed transfer. */
 final class FullDownload {
+    private static final int BUFFER_BYTES = 64 << 10;
+
     private FullDownload() {}
 
     /**
-     * Copies the backup to {@code file}, and verifies it.
+     * Copies the backup to the scratch file, and verifies it.
      *
      * @throws DamagedFileException if it is corrupt, or not the one that its name says
      */
-    static BackupFile fetch(Timeline timeline, FullBackup full, Path file) throws IOException {
-        try (InputStream in = timeline.target().read(timeline.prefix() + full.path())) {
-            Files.copy(in, file, StandardCopyOption.REPLACE_EXISTING);
+    static BackupFile fetch(Timeline timeline, FullBackup full, Downloads downloads)
+            throws IOException {
+        Path file = downloads.scratchFile();
+        LongConsumer progress = downloads.progressOf("fetching", full);
+        try (InputStream in = timeline.read(full.path());
+                OutputStream out = Files.newOutputStream(file)) {
+            byte[] buffer = new byte[BUFFER_BYTES];
+            long bytes = 0;
+            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                out.write(buffer, 0, count);
+                bytes += count;
+                progress.accept(bytes);
+            }
         }
         BackupFile backup;
         try {
-            backup = BackupFile.read(file, /* verifyHash= */ true, _ -> {});
+            backup =
+                    BackupFile.read(
+                            file, /* verifyHash= */ true, downloads.progressOf("checking", full));
         } catch (InvalidBackupException invalid) {
             throw new DamagedFileException(invalid.defect());
-        } catch (IOException unreadable) {
-            throw new DamagedFileException(String.valueOf(unreadable.getMessage()));
         }
-        if (backup.header().clusterId() != timeline.clusterId()
-                || backup.header().index() != full.moment().index()
-                || backup.revision() != full.moment().revision()) {
-            throw new DamagedFileException(
-                    "its header names another cluster or position than its path");
-        }
+        full.requireHeader(timeline, backup.header());
         return backup;
     }
 }

@@ -13,29 +13,30 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Rebuilds the store of one moment: loads the newest full backup before it, and applies the
- * recorded commands as a member would. It either reaches the moment or throws.
+ * recorded commands as a member would. On the way it compares the store with the last hash that the
+ * leader has recorded. It either reaches the moment or throws.
  */
 public final class Replay {
     /** A commit bounds what the store buffers on the heap. */
     private static final int COMMIT_BYTES = 256 << 10;
 
-    /** How long before the requested time a change may have been committed, and be left out. */
-    private static final Duration TIME_TOLERANCE = Duration.ofSeconds(3);
-
     /**
      * The rebuilt store, which the caller closes before the database.
      *
      * @param clusterVersion the lowest at which a cluster can start with it
+     * @param hashes how many recorded hashes the store has matched
      */
-    public record Result(Moment moment, StoreImage snapshot, int clusterVersion) {}
+    public record Result(Moment moment, StoreImage snapshot, int clusterVersion, int hashes) {}
 
     private final Timeline timeline;
     private final RestorePoint point;
@@ -44,6 +45,15 @@ public final class Replay {
     private Moment reached = new Moment(0, 0, 0);
     private int clusterVersion;
     private long uncommittedBytes;
+    private final Deque<HashFile> hashes = new ArrayDeque<>();
+    private int matchedHashes;
+    private @Nullable RestoreTimeCheck timeCheck;
+
+    /** The last entry that was read. Only marks lie between {@link #reached} and it. */
+    private long position;
+
+    /** The time of the full backup, which has all that was committed before. */
+    private long fullMillis;
 
     /**
      * @param database an open and empty database
@@ -61,49 +71,71 @@ public final class Replay {
     }
 
     /**
-     * @param scratchFile where the full backup is kept while it is loaded
      * @throws IOException if the moment cannot be restored; the message names the last one that can
      */
-    public Result run(Path scratchFile) throws IOException {
+    public Result run(Downloads downloads) throws IOException {
         List<FullBackup> fulls = timeline.fullBackups();
-        ChangeFiles changes = timeline.changesFrom(0);
-        loadFull(fulls, scratchFile);
-        if (!applyChain(changes.chainFrom(reached))) {
-            requireEnd(fulls, changes);
+        if (point instanceof RestorePoint.AtTime time) {
+            timeCheck = new RestoreTimeCheck(timeline, time);
+            timeCheck.run(fulls);
+        }
+        loadFull(fulls, downloads);
+        position = reached.index();
+        fullMillis = reached.timeMillis();
+        // Each hash costs a walk through the store.
+        int count = point instanceof RestorePoint.EndOf ? HashFile.LISTED_MAX : 1;
+        hashes.addAll(
+                HashFile.newest(
+                        timeline, count, at -> at.index() >= position && point.includes(at)));
+        applyFiles(
+                fulls,
+                new ChangePrefetcher(
+                        timeline, new ChangeListing(timeline, 0, position), downloads));
+        compareHashesUpTo(position);
+        if (point instanceof RestorePoint.Latest && !hashes.isEmpty()) {
+            warnings.accept(
+                    "the cluster had reached %s, but the newest files of changes are missing"
+                            .formatted(hashes.getLast().moment()));
         }
         commit();
-        return new Result(reached, database.snapshot(), clusterVersion);
+        return new Result(reached, database.snapshot(), clusterVersion, matchedHashes);
     }
 
-    private void loadFull(List<FullBackup> fulls, Path scratchFile) throws IOException {
+    private boolean canStartFrom(FullBackup full) {
+        return point instanceof RestorePoint.EndOf(TimelineReport.Span span)
+                ? full.moment().equals(span.first())
+                : point.includes(full.moment());
+    }
+
+    private void loadFull(List<FullBackup> fulls, Downloads downloads) throws IOException {
         if (fulls.isEmpty()) {
             throw new IOException(timeline + " has no complete full backup");
         }
-        List<FullBackup> earlier =
-                fulls.stream().filter(full -> point.includes(full.moment())).toList();
+        List<FullBackup> earlier = fulls.stream().filter(this::canStartFrom).toList();
         if (earlier.isEmpty()) {
             throw refusal("the backup begins with " + fulls.getFirst().moment());
         }
         for (FullBackup full : earlier.reversed()) {
             try {
-                load(FullDownload.fetch(timeline, full, scratchFile));
+                load(
+                        FullDownload.fetch(timeline, full, downloads),
+                        downloads.progressOf("loading", full));
                 reached = full.moment();
                 commit();
                 return;
             } catch (DamagedFileException damage) {
-                warnings.accept(
-                        timeline.locate(full.path()) + " is damaged: " + damage.getMessage());
+                warnings.accept(timeline.describe(full.path(), damage));
             } finally {
-                Files.deleteIfExists(scratchFile);
+                Files.deleteIfExists(downloads.scratchFile());
             }
         }
         throw refusal("every full backup before it is damaged");
     }
 
-    private void load(BackupFile backup) throws IOException {
+    private void load(BackupFile backup, LongConsumer progress) throws IOException {
         clusterVersion = backup.clusterVersion();
         Loader restorer = database.restorer(DurableDatabase.ENGINE_CLUSTER_VERSION);
-        try (Image snapshot = backup.openSnapshot(_ -> {})) {
+        try (Image snapshot = backup.openSnapshot(progress)) {
             for (Bytes piece = snapshot.next(); piece != null; piece = snapshot.next()) {
                 restorer.take(piece);
             }
@@ -111,44 +143,80 @@ public final class Replay {
         restorer.end();
     }
 
-    /** Returns false if the chain has ended before a change that is too late. */
-    private boolean applyChain(List<ChangeFile> chain) throws IOException {
-        for (ChangeFile file : chain) {
-            try (ChangeReader reader = timeline.open(file)) {
+    private void applyFiles(List<FullBackup> fulls, ChangePrefetcher files) throws IOException {
+        String defect = null;
+        long defectEnd = 0;
+        ChangeFile file = files.next();
+        for (; file != null && file.afterIndex() <= position; file = files.next()) {
+            if (file.last().index() <= position) {
+                continue;
+            }
+            try (ChangeReader reader = files.open()) {
                 while (reader.lastIndex() < file.last().index()) {
-                    Change change = reader.next();
-                    if (change.moment().index() > reached.index()) {
-                        if (point.includes(change.moment())) {
-                            apply(change);
-                        } else if (isKnownToBeLater(change)) {
-                            return true;
-                        } else if (!change.isMark()) {
-                            throw stopsShort(
-                                    ("revision %d was recorded at %s by a member that was catching"
-                                                    + " up, and may be older than that time")
-                                            .formatted(
-                                                    change.moment().revision(),
-                                                    change.moment().time()));
-                        }
+                    if (!advance(reader.next())) {
+                        return;
                     }
                 }
             } catch (DamagedFileException damage) {
-                String defect =
-                        timeline.locate(file.path()) + " is damaged: " + damage.getMessage();
-                if (!point.isReachedBy(reached)) {
-                    throw stopsShort(defect);
-                }
+                // Another member's file may have the same changes.
+                defect = timeline.describe(file.path(), damage);
+                defectEnd = Math.max(defectEnd, file.last().index());
                 warnings.accept(defect);
-                return true;
             }
         }
-        return false;
+        if (defect == null || position >= defectEnd) {
+            requireEnd(fulls, file);
+        } else if (!point.isReachedBy(reached)) {
+            throw stopsShort(defect);
+        }
+    }
+
+    /** Returns false at the first change that is known to be after the point. */
+    private boolean advance(Change change) throws IOException {
+        Moment moment = change.moment();
+        if (moment.index() <= position) {
+            return true;
+        }
+        compareHashesUpTo(moment.index() - 1);
+        if (point.includes(moment)) {
+            apply(change);
+        } else if (isKnownToBeLater(change)) {
+            if (timeCheck != null) {
+                timeCheck.requireEnd(reached, moment);
+            }
+            return false;
+        } else if (!change.isMark()) {
+            throw stopsShort(
+                    ("revision %d was recorded at %s by a member that was catching up, and may be"
+                                    + " older than that time")
+                            .formatted(moment.revision(), moment.time()));
+        }
+        position = moment.index();
+        return true;
+    }
+
+    private void compareHashesUpTo(long index) throws IOException {
+        while (!hashes.isEmpty() && hashes.getFirst().moment().index() <= index) {
+            HashFile file = hashes.removeFirst();
+            commit();
+            try (StoreImage store = database.snapshot()) {
+                if (!Arrays.equals(file.read(timeline), HashFile.hash(store, () -> {}))) {
+                    throw refusal(
+                            ("the replayed store differs from the one that the leader had at %s;"
+                                 + " restore an earlier moment, or move %s away to accept that")
+                                    .formatted(file.moment(), timeline.locate(file.path())));
+                }
+                matchedHashes++;
+            } catch (DamagedFileException damage) {
+                warnings.accept(timeline.describe(file.path(), damage));
+            }
+        }
     }
 
     private boolean isKnownToBeLater(Change excluded) {
         return !(point instanceof RestorePoint.AtTime(Instant time))
-                || !Instant.ofEpochMilli(excluded.earliestMillis())
-                        .plus(TIME_TOLERANCE)
+                || !Instant.ofEpochMilli(Math.max(fullMillis, excluded.earliestMillis()))
+                        .plusMillis(ClockStep.TOLERANCE_MILLIS)
                         .isBefore(time);
     }
 
@@ -183,8 +251,8 @@ public final class Replay {
         uncommittedBytes = 0;
     }
 
-    private void requireEnd(List<FullBackup> fulls, ChangeFiles changes) throws IOException {
-        String later = nextFileAfterGap(fulls, changes);
+    private void requireEnd(List<FullBackup> fulls, @Nullable ChangeFile next) throws IOException {
+        String later = nextFileAfterGap(fulls, next);
         boolean isReached = point.isReachedBy(reached);
         if (later != null) {
             String gap =
@@ -200,10 +268,9 @@ public final class Replay {
         }
     }
 
-    private @Nullable String nextFileAfterGap(List<FullBackup> fulls, ChangeFiles changes) {
-        ChangeFile file = changes.firstBeyond(reached.index());
+    private @Nullable String nextFileAfterGap(List<FullBackup> fulls, @Nullable ChangeFile file) {
         return fulls.stream()
-                .filter(full -> full.moment().index() > reached.index())
+                .filter(full -> full.moment().index() > position)
                 .filter(full -> file == null || full.moment().index() <= file.afterIndex())
                 .map(FullBackup::path)
                 .findFirst()

@@ -46,6 +46,24 @@ public sealed interface RestorePoint {
         }
     }
 
+    /** The end of a span, reached from the span's first full backup and through every hash. */
+    record EndOf(TimelineReport.Span span) implements RestorePoint {
+        @Override
+        public boolean includes(Moment moment) {
+            return moment.index() <= span.last().index();
+        }
+
+        @Override
+        public boolean isReachedBy(Moment moment) {
+            return moment.index() == span.last().index();
+        }
+
+        @Override
+        public String toString() {
+            return span.last().toString();
+        }
+    }
+
     /** Everything that was applied up to a time. */
     record AtTime(Instant time) implements RestorePoint {
         @Override

@@ -1,13 +1,19 @@
 package io.jangada.backup.archive;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -24,8 +30,20 @@ public record Timeline(BackupTarget target, String name, String prefix) {
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
 
-    static Timeline create(BackupTarget target, long clusterId, Instant now, int random) {
-        String name = "%016x-%s-%08x".formatted(clusterId, CREATED.format(now), random);
+    /** The new timeline sorts after the existing ones, whatever the clock says. */
+    static Timeline create(BackupTarget target, long clusterId, Instant now, int random)
+            throws IOException {
+        Instant created = now;
+        for (Timeline other : findInside(target)) {
+            try {
+                Instant next =
+                        CREATED.parse(other.name.substring(17, 33), Instant::from).plusSeconds(1);
+                created = next.isAfter(created) ? next : created;
+            } catch (DateTimeParseException _) {
+                // No member has created that folder.
+            }
+        }
+        String name = "%016x-%s-%08x".formatted(clusterId, CREATED.format(created), random);
         return new Timeline(target, name, name + "/");
     }
 
@@ -65,14 +83,7 @@ public record Timeline(BackupTarget target, String name, String prefix) {
     /** Returns the full backups, oldest first. */
     List<FullBackup> fullBackups() throws IOException {
         List<FullBackup> found = new ArrayList<>();
-        target.list(
-                prefix + FullBackup.FOLDER,
-                file -> {
-                    FullBackup full = FullBackup.parse(file);
-                    if (full != null) {
-                        found.add(full);
-                    }
-                });
+        list(FullBackup.FOLDER, FullBackup::parse, found::add);
         found.sort(
                 Comparator.comparingLong((FullBackup full) -> full.moment().index())
                         .thenComparing(FullBackup::path));
@@ -93,32 +104,41 @@ public record Timeline(BackupTarget target, String name, String prefix) {
         return found;
     }
 
-    List<ChangeFile> changesIn(long folder) throws IOException {
-        List<ChangeFile> found = new ArrayList<>();
-        target.list(
-                prefix + ChangeFile.folderPath(folder),
-                file -> {
-                    ChangeFile changes = ChangeFile.parse(folder, file);
-                    if (changes != null) {
-                        found.add(changes);
-                    }
-                });
-        return found;
+    void listChanges(long folder, Consumer<ChangeFile> visitor) throws IOException {
+        list(ChangeFile.folderPath(folder), file -> ChangeFile.parse(folder, file), visitor);
     }
 
-    /** Returns the files in the folders from {@code firstFolder} on. */
-    ChangeFiles changesFrom(long firstFolder) throws IOException {
-        List<ChangeFile> found = new ArrayList<>();
-        for (long folder : changeFolders()) {
-            if (folder >= firstFolder) {
-                found.addAll(changesIn(folder));
-            }
-        }
-        return new ChangeFiles(found);
+    /** Visits the files in a folder whose names {@code parser} accepts, in any order. */
+    <T> void list(String folder, Function<String, @Nullable T> parser, Consumer<T> visitor)
+            throws IOException {
+        target.list(
+                prefix + folder,
+                file -> {
+                    T parsed = parser.apply(file);
+                    if (parsed != null) {
+                        visitor.accept(parsed);
+                    }
+                });
+    }
+
+    InputStream read(String path) throws IOException {
+        return target.read(prefix + path);
+    }
+
+    void write(String path, byte[] contents) throws IOException {
+        target.write(prefix + path, contents.length, out -> out.write(contents));
+    }
+
+    void delete(String path) throws IOException {
+        target.delete(prefix + path);
+    }
+
+    String describe(String path, DamagedFileException damage) {
+        return locate(path) + " is damaged: " + damage.getMessage();
     }
 
     ChangeReader open(ChangeFile file) throws IOException {
-        return new ChangeReader(target.read(prefix + file.path()), clusterId(), file.afterIndex());
+        return new ChangeReader(read(file.path()), clusterId(), file.afterIndex());
     }
 
     /** The location of a file, for messages. */

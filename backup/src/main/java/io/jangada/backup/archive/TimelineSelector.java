@@ -1,129 +1,144 @@
 package io.jangada.backup.archive;
 
-import io.jangada.embedded.internal.backup.Sha256;
-
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.util.List;
-import java.util.Objects;
 
 /**
- * Finds the timeline that holds this cluster's own history, and how far it reaches.
+ * Finds the timeline that holds this cluster's own history.
  *
- * <p>The cluster ID proves nothing, because founding or restoring with the same flags repeats it. A
- * timeline is this cluster's if a current member has written to it, which the random incarnations
- * tell, and if its newest changes are the member's own. The latter catches a cluster whose disks
- * were all rolled back or cloned.
+ * <p>The cluster ID proves nothing, because founding or restoring with the same flags repeats it.
+ * The random incarnations of the writers rule those clusters out. A repair and copied disks keep
+ * the incarnations too, so the timeline's end is compared with the spool.
+ *
+ * @param previous what this process has written so far, which needs no comparison
  */
-record TimelineSelector(BackupTarget target, BackupSource source, ChangeSpool spool) {
-    /**
-     * The end of a timeline.
-     *
-     * @param full its newest full backup; null if it needs a new one
-     * @param newest the last moment that the changes after {@code full} reach
-     * @param files the number of files of changes after {@code full}
-     */
-    record Tail(Timeline timeline, @Nullable FullBackup full, @Nullable Moment newest, int files) {}
+record TimelineSelector(
+        BackupTarget target,
+        BackupSource source,
+        ChangeSpool spool,
+        @Nullable TimelineWriter previous) {
+    enum Continuation {
+        /** The timeline ends in this member's history. */
+        PROVEN,
+        /** Nothing speaks against the timeline, but new moments must not depend on its files. */
+        NEEDS_FULL,
+        /** The timeline is ahead of this member, which does not lead and must not write. */
+        AHEAD
+    }
 
-    /**
-     * Returns null if no timeline is this cluster's.
-     *
-     * @param isLeader if false, that may also mean that this member is behind
-     */
-    @Nullable Tail find(boolean isLeader) throws IOException {
-        Tail tail = findListed(isLeader);
-        if (!isLeader || (tail != null && tail.full() != null)) {
-            return tail;
+    record Selected(TimelineTail tail, Continuation continuation) {}
+
+    /** Returns null if no timeline is this cluster's. */
+    @Nullable Selected find(boolean isLeader) throws IOException {
+        Selected found = findListed(isLeader);
+        if (!isLeader || (found != null && found.tail().full() != null)) {
+            return found;
         }
+        source.awaitCommitted();
         ListingProbe.run(target, source.incarnation());
         return findListed(isLeader);
     }
 
-    private @Nullable Tail findListed(boolean isLeader) throws IOException {
-        Tail withGap = null;
+    private @Nullable Selected findListed(boolean isLeader) throws IOException {
+        Lineage lineage = spool.lineage();
+        Selected unproven = null;
+        boolean isNewest = true;
         for (Timeline timeline : Timeline.findInside(target).reversed()) {
-            Tail tail =
-                    timeline.clusterId() == source.clusterId() ? examine(timeline, isLeader) : null;
+            TimelineTail tail =
+                    timeline.clusterId() == source.clusterId()
+                            ? TimelineTail.read(timeline, lineage)
+                            : null;
             if (tail == null) {
                 continue;
             }
-            if (tail.newest() != null && spool.coverage().continues(tail.newest().index())) {
-                return tail;
+            if (tail.end().index() > spool.coverage().lastIndex()) {
+                if (!isLeader) {
+                    return new Selected(tail, Continuation.AHEAD);
+                }
+                source.awaitCommitted();
             }
-            withGap = Objects.requireNonNullElse(withGap, tail);
+            HistoryMatch match =
+                    previous != null && previous.hasWrittenEndOf(tail)
+                            ? HistoryMatch.SAME
+                            : compare(tail);
+            if (match == HistoryMatch.SAME) {
+                TimelineKeyCheck.run(timeline);
+                return new Selected(tail, Continuation.PROVEN);
+            }
+            if (match == HistoryMatch.UNPROVEN && isNewest && !lineage.hasLeft(timeline)) {
+                TimelineKeyCheck.run(timeline);
+                unproven = new Selected(tail, Continuation.NEEDS_FULL);
+            }
+            if (!isLeader || lineage.isChosen(timeline)) {
+                break;
+            }
+            isNewest = false;
         }
-        return withGap;
+        return unproven;
     }
 
-    private @Nullable Tail examine(Timeline timeline, boolean isLeader) throws IOException {
-        List<FullBackup> fulls = timeline.fullBackups();
-        FullBackup full = fulls.isEmpty() ? null : fulls.getLast();
-        ChangeFiles changes = timeline.changesFrom(full == null ? 0 : full.moment().index());
-        boolean byMember =
-                (full != null && source.isMemberIncarnation(full.writer()))
-                        || changes.all().stream()
-                                .anyMatch(file -> source.isMemberIncarnation(file.writer()));
-        if (!byMember) {
-            return null;
+    /** Compares backwards from the end, up to a difference or an entry that proves the rest. */
+    private HistoryMatch compare(TimelineTail tail) throws IOException {
+        if (contradictsSpool(tail.end())) {
+            return HistoryMatch.DIFFERENT;
         }
-        TimelineKeyCheck.run(timeline);
-        if (full == null) {
-            return new Tail(timeline, null, null, 0);
+        long comparedAfter = tail.end().index();
+        for (ChangeFile file : tail.lastFiles().reversed()) {
+            try {
+                HistoryMatch match = compare(tail.timeline(), file);
+                boolean isAdjacent = file.last().index() >= comparedAfter;
+                if (match == null || (match == HistoryMatch.SAME && !isAdjacent)) {
+                    break;
+                }
+                if (match != HistoryMatch.UNPROVEN) {
+                    return match;
+                }
+                comparedAfter = isAdjacent ? file.afterIndex() : comparedAfter;
+            } catch (DamagedFileException _) {
+                // An earlier file can still show a difference.
+            }
         }
-        List<ChangeFile> chain = changes.chainFrom(full.moment());
-        Moment newest = changes.reachFrom(full.moment());
-        if (newest.index() > spool.coverage().lastIndex() && isLeader) {
-            source.awaitCommitted();
-        }
-        try {
-            boolean agrees =
-                    newest.index() <= spool.coverage().lastIndex()
-                            && (chain.isEmpty() || agreesWithSpool(timeline, chain.getLast()));
-            return agrees ? new Tail(timeline, full, newest, chain.size()) : null;
-        } catch (DamagedFileException _) {
-            return new Tail(timeline, null, null, 0); // Nothing after that file could be restored.
-        }
+        return HistoryMatch.UNPROVEN;
     }
 
-    /** Compares the part of the file that the spool still has. */
-    private boolean agreesWithSpool(Timeline timeline, ChangeFile file) throws IOException {
-        long after = Math.max(file.afterIndex(), spool.coverage().afterIndex());
-        long last = file.last().index();
-        if (after >= last) {
+    /** Within one history, neither the index nor the revision goes back. */
+    private boolean contradictsSpool(Moment end) {
+        ChangeSpool.Coverage covered = spool.coverage();
+        if (end.index() > covered.lastIndex()) {
             return true;
         }
-        MessageDigest own = Sha256.newDigest();
-        try {
-            spool.read(after, change -> change.moment().index() <= last && add(own, change));
+        try (SpoolCursor cursor =
+                spool.readAfter(Math.max(end.index() - 1, covered.afterIndex()))) {
+            return cursor.next() instanceof Change(Moment own, _, _)
+                    && (own.index() == end.index()
+                            ? own.revision() != end.revision()
+                            : own.revision() < end.revision());
         } catch (IOException _) {
-            return true; // The uploader finds that the spool has lost changes, if it needs them.
+            return false;
         }
-        MessageDigest stored = Sha256.newDigest();
-        try (ChangeReader reader = timeline.open(file)) {
-            while (reader.lastIndex() < last) {
-                Change change = reader.next();
-                if (change.moment().index() > after) {
-                    add(stored, change);
+    }
+
+    /** Returns null if the spool has lost the file's changes. */
+    private @Nullable HistoryMatch compare(Timeline timeline, ChangeFile file) throws IOException {
+        long after = Math.max(file.afterIndex(), spool.coverage().afterIndex());
+        if (after >= file.last().index()) {
+            return null;
+        }
+        HistoryMatch result = HistoryMatch.UNPROVEN;
+        try (ChangeReader reader = timeline.open(file);
+                SpoolCursor own = spool.readAfter(after)) {
+            while (reader.lastIndex() < file.last().index() && result != HistoryMatch.DIFFERENT) {
+                Change stored = reader.next();
+                try {
+                    HistoryMatch match =
+                            stored.moment().index() > after ? own.compare(stored) : result;
+                    result = match == HistoryMatch.UNPROVEN ? result : match;
+                } catch (IOException _) {
+                    return null;
                 }
             }
         }
-        return MessageDigest.isEqual(own.digest(), stored.digest());
-    }
-
-    /** Leaves out times and marks, which differ between members. Always returns true. */
-    private static boolean add(MessageDigest digest, Change change) {
-        if (!change.isMark()) {
-            Moment moment = change.moment();
-            digest.update(
-                    ByteBuffer.allocate(2 * Long.BYTES)
-                            .putLong(moment.index())
-                            .putLong(moment.revision())
-                            .flip());
-            digest.update(change.command().buffer());
-        }
-        return true;
+        return result;
     }
 }

@@ -4,11 +4,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
+import java.util.Objects;
 
 /** Appends the spool's changes to a timeline, and knows whether they can be restored. */
 final class TimelineWriter {
     /** A file ends with the change that reaches this size. */
-    static final long FILE_BYTES_MAX = 16 << 20;
+    private static final long FILE_BYTES_MAX = 16 << 20;
 
     private enum Chain {
         /** A full backup and the changes since lead up to the last uploaded change. */
@@ -28,12 +30,20 @@ final class TimelineWriter {
         }
     }
 
+    /** What an upload has stored. */
+    enum Uploaded {
+        NOTHING,
+        SOME,
+        ALL
+    }
+
     /** What the next file will hold. */
     private static final class Extent {
         private @Nullable Moment last;
         private long commandBytes;
         private long largestBytes;
         private boolean endsWithMark;
+        private boolean isCutShort;
     }
 
     private final Timeline timeline;
@@ -46,7 +56,7 @@ final class TimelineWriter {
     private long folder;
     private int filesSinceFull;
 
-    TimelineWriter(TimelineSelector.Tail tail, BackupSource source, ChangeSpool spool) {
+    TimelineWriter(TimelineTail tail, BackupSource source, ChangeSpool spool) {
         this.timeline = tail.timeline();
         this.source = source;
         this.spool = spool;
@@ -75,24 +85,75 @@ final class TimelineWriter {
         return chain == Chain.BROKEN;
     }
 
+    /** Whether everything that was uploaded can be restored. */
+    boolean isComplete() {
+        return chain == Chain.COMPLETE;
+    }
+
+    boolean hasWrittenEndOf(TimelineTail tail) {
+        return timeline.equals(tail.timeline())
+                && (tail.end().equals(uploaded)
+                        || (full != null && tail.end().equals(full.moment())));
+    }
+
     int filesSinceFull() {
         return filesSinceFull;
     }
 
-    /**
-     * Uploads one file of changes up to {@code indexMax}, and returns its size; 0 if none is due.
-     */
-    long uploadChanges(long indexMax) throws IOException {
-        if (uploaded == null || isBroken() || uploaded.index() >= spool.coverage().lastIndex()) {
-            return 0;
+    /** Uploads one file of changes up to {@code indexMax}. */
+    Uploaded uploadChanges(long indexMax) throws IOException {
+        Moment after = uploaded;
+        if (after == null
+                || isBroken()
+                || after.index() >= Math.min(indexMax, spool.coverage().lastIndex())) {
+            return Uploaded.NOTHING;
         }
-        long after = uploaded.index();
         requireFullBackup();
-        Extent extent = measure(after, indexMax);
+        Extent extent;
+        try {
+            extent = measure(after, indexMax);
+        } catch (GapException lost) {
+            chain = Chain.BROKEN;
+            throw lost;
+        }
         Moment last = extent.last;
         if (last == null) {
-            return 0;
+            return Uploaded.NOTHING;
         }
+        write(new ChangeFile(folder, after.index(), last, source.incarnation()), extent);
+        uploaded = last;
+        restorable = chain == Chain.COMPLETE ? last : restorable;
+        filesSinceFull++;
+        return extent.isCutShort ? Uploaded.SOME : Uploaded.ALL;
+    }
+
+    void uploadUpTo(long index) throws IOException {
+        while (uploadChanges(index) == Uploaded.SOME) {}
+    }
+
+    /** Uploads the changes of a damaged file again, if the spool still has them. */
+    void uploadAgain(ChangeFile damaged) throws IOException {
+        Moment after = new Moment(damaged.afterIndex(), 0, 0);
+        try {
+            while (after.index() < damaged.last().index()) {
+                Extent extent = measure(after, damaged.last().index());
+                // Another member's file may end with a mark that this spool lacks.
+                extent = extent.last == null ? measure(after, Long.MAX_VALUE) : extent;
+                Moment last = extent.last;
+                if (last == null) {
+                    return;
+                }
+                write(
+                        new ChangeFile(damaged.folder(), after.index(), last, source.incarnation()),
+                        extent);
+                after = last;
+            }
+        } catch (GapException _) {
+            // The moments up to the next full backup are lost.
+        }
+    }
+
+    private void write(ChangeFile file, Extent extent) throws IOException {
         long bytes =
                 ChangeWriter.HEADER_BYTES
                         + extent.commandBytes
@@ -101,21 +162,24 @@ final class TimelineWriter {
         BackupSource.Charge memory =
                 source.charge(target.writeBufferBytes(bytes) + 2 * extent.largestBytes);
         try {
-            ChangeFile file = new ChangeFile(folder, after, last, source.incarnation());
-            target.write(timeline.prefix() + file.path(), bytes, out -> copy(after, last, out));
+            target.write(timeline.prefix() + file.path(), bytes, out -> copy(file, out));
         } finally {
             memory.release();
         }
-        uploaded = last;
-        restorable = chain == Chain.COMPLETE ? last : restorable;
-        filesSinceFull++;
-        return bytes;
     }
 
     /** Changes that are written to an emptied target would look like a working backup. */
     private void requireFullBackup() throws IOException {
         FullBackup needed = full;
-        if (chain != Chain.COMPLETE || needed == null || timeline.fullBackups().contains(needed)) {
+        if (chain != Chain.COMPLETE || needed == null) {
+            return;
+        }
+        List<FullBackup> fulls = timeline.fullBackups();
+        if (TimelineTail.firstFolder(fulls) > folder) {
+            // The next leader would not look for changes in this folder.
+            throw new IOException("another member has stored newer full backups");
+        }
+        if (fulls.contains(needed)) {
             return;
         }
         ListingProbe.run(timeline.target(), source.incarnation());
@@ -128,45 +192,47 @@ final class TimelineWriter {
     }
 
     /** A file's name and size precede its contents, so the spool is read twice. */
-    private Extent measure(long after, long indexMax) throws GapException {
+    private Extent measure(Moment after, long indexMax) throws GapException {
         Extent extent = new Extent();
-        try {
-            spool.read(
-                    after,
-                    change -> {
-                        if (change.moment().index() > indexMax) {
-                            return false;
-                        }
-                        long bytes = change.isMark() ? 0 : ChangeWriter.encodedBytes(change);
-                        extent.last = change.moment();
-                        extent.endsWithMark = change.isMark();
-                        extent.commandBytes += bytes;
-                        extent.largestBytes = Math.max(extent.largestBytes, bytes);
-                        return extent.commandBytes < FILE_BYTES_MAX;
-                    });
+        try (SpoolCursor cursor = spool.readAfter(after.index())) {
+            while (!extent.isCutShort
+                    && cursor.next() instanceof Change change
+                    && change.moment().index() <= indexMax) {
+                // A file ends on each side of a step back, so that the names show both times.
+                Moment previous = Objects.requireNonNullElse(extent.last, after);
+                boolean stepsBack = ClockStep.between(previous, change.moment()) != null;
+                if (!stepsBack || extent.last == null) {
+                    long bytes = change.isMark() ? 0 : ChangeWriter.encodedBytes(change);
+                    extent.last = change.moment();
+                    extent.endsWithMark = change.isMark();
+                    extent.commandBytes += bytes;
+                    extent.largestBytes = Math.max(extent.largestBytes, bytes);
+                }
+                extent.isCutShort = stepsBack || extent.commandBytes >= FILE_BYTES_MAX;
+            }
             return extent;
         } catch (IOException lost) {
-            chain = Chain.BROKEN;
             throw new GapException(String.valueOf(lost.getMessage()));
         }
     }
 
-    private void copy(long after, Moment last, OutputStream out) throws IOException {
-        ChangeWriter writer = new ChangeWriter(out, timeline.clusterId(), after);
-        spool.read(
-                after,
-                change -> {
-                    boolean isLast = change.moment().index() >= last.index();
-                    if (isLast || !change.isMark()) {
-                        writer.write(change);
-                    }
-                    return !isLast;
-                });
+    private void copy(ChangeFile file, OutputStream out) throws IOException {
+        ChangeWriter writer = new ChangeWriter(out, timeline.clusterId(), file.afterIndex());
+        try (SpoolCursor cursor = spool.readAfter(file.afterIndex())) {
+            boolean isLast = false;
+            while (!isLast) {
+                Change change = Objects.requireNonNull(cursor.next());
+                isLast = change.moment().index() >= file.last().index();
+                if (isLast || !change.isMark()) {
+                    writer.write(change);
+                }
+            }
+        }
     }
 
     /** Uploads the changes up to a full backup that is about to be written. */
     void beginFull(Moment moment) throws IOException {
-        while (uploadChanges(moment.index()) > 0) {}
+        uploadUpTo(moment.index());
         if (isBroken()) {
             chain = Chain.AWAITS_FULL;
             uploaded = moment;

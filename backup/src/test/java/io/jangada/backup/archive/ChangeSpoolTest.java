@@ -3,6 +3,8 @@ package io.jangada.backup.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.raft.Bytes;
 
 import org.junit.jupiter.api.Test;
@@ -22,7 +24,7 @@ final class ChangeSpoolTest {
 
     private ChangeSpool open(long clusterId, long storedIndex) {
         return new ChangeSpool(
-                folder.resolve("spool"),
+                new SpoolDirectory(folder.resolve("spool")),
                 clusterId,
                 1 << 20,
                 storedIndex,
@@ -38,7 +40,11 @@ final class ChangeSpoolTest {
 
     private static List<Long> read(ChangeSpool spool, long after) throws IOException {
         List<Long> indexes = new ArrayList<>();
-        spool.read(after, change -> indexes.add(change.moment().index()));
+        try (SpoolCursor cursor = spool.readAfter(after)) {
+            while (cursor.next() instanceof Change change) {
+                indexes.add(change.moment().index());
+            }
+        }
         return indexes;
     }
 
@@ -53,6 +59,29 @@ final class ChangeSpoolTest {
         try (ChangeSpool spool = open(1, 2)) {
             apply(spool, 3, 5);
             assertThat(read(spool, 0)).containsExactly(1L, 2L, 3L, 4L, 5L);
+        }
+    }
+
+    @Test
+    void changesBeyondTheStoreCountOnlyOnceTheyAreAppliedAgain() throws IOException {
+        try (ChangeSpool spool = open(1, 0)) {
+            apply(spool, 1, 5);
+        }
+        millis += 60_000;
+        try (ChangeSpool spool = open(1, 2)) {
+            assertThat(read(spool, 0)).containsExactly(1L, 2L);
+            apply(spool, 3, 3);
+            try (SpoolCursor cursor = spool.readAfter(2)) {
+                assertThat(requireNonNull(cursor.next()).moment().timeMillis())
+                        .isEqualTo(millis - 60_000);
+            }
+            spool.append(4, 4, Bytes.utf8("another command"));
+            spool.commit(4, 4);
+            try (SpoolCursor cursor = spool.readAfter(3)) {
+                assertThat(requireNonNull(cursor.next()).command())
+                        .isEqualTo(Bytes.utf8("another command"));
+                assertThat(cursor.next()).isNull();
+            }
         }
     }
 

@@ -81,12 +81,18 @@ final class ContinuousBackupScenario {
 
         ExitResult verified =
                 target.runTool(
-                        cluster.directory(), "backup", "verify", "--from", target.location());
+                        cluster.directory(),
+                        "backup",
+                        "verify",
+                        "--replay",
+                        "--from",
+                        target.location());
         assertThat(verified.status()).as(verified.out()).isZero();
         assertThat(verified.out())
                 .contains(
                         "from revision 1 at",
                         "to revision " + last + " at",
+                        "Replayed all changes",
                         "Every file is intact");
 
         Random random = new Random(seed);

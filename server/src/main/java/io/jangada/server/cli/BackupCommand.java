@@ -1,5 +1,7 @@
 package io.jangada.server.cli;
 
+import io.jangada.api.internal.ProgressLine;
+import io.jangada.backup.archive.Downloads;
 import io.jangada.backup.archive.MissingKeyException;
 import io.jangada.backup.archive.RestorePoint;
 import io.jangada.backup.archive.Timeline;
@@ -90,6 +92,9 @@ public final class BackupCommand implements Callable<Integer> {
         for (TimelineReport.Span span : report.spans()) {
             System.out.printf("  restorable from %s to %s%n", span.first(), span.last());
         }
+        if (report.clockWarning() != null) {
+            System.out.println("  " + report.clockWarning());
+        }
         report.defects().forEach(defect -> System.out.println("  " + defect));
         return report.defects().isEmpty();
     }
@@ -121,17 +126,56 @@ public final class BackupCommand implements Callable<Integer> {
     static final class CheckCommand implements Callable<Integer> {
         @Mixin private From from = new From();
 
+        @Option(
+                names = "--replay",
+                description =
+                        "Also apply all changes, and compare the store with the hashes that the"
+                                + " leader has recorded. TMPDIR needs room for twice the store.")
+        private boolean replays;
+
+        private long matchedHashes;
+
         @Override
         public Integer call() throws StartupException, IOException {
             try (ScratchDirectory scratch =
                     ScratchDirectory.in(SnapshotCommand.temporaryDirectory(Path.of(".")))) {
-                Path file = scratch.resolve("full.db");
-                if (!printReports(from, timeline -> TimelineReport.verify(timeline, file))) {
+                if (!printReports(from, timeline -> verify(timeline, scratch))) {
                     return 1;
+                }
+                if (replays) {
+                    System.out.println(
+                            "Replayed all changes (recorded hashes that match: "
+                                    + matchedHashes
+                                    + ").");
                 }
                 System.out.println("Every file is intact, and there is no gap.");
                 return 0;
             }
+        }
+
+        private TimelineReport verify(Timeline timeline, ScratchDirectory scratch)
+                throws IOException {
+            TimelineReport report;
+            try (ProgressLine progress = ProgressLine.onStderr()) {
+                report =
+                        TimelineReport.verify(
+                                timeline,
+                                Downloads.parallel(scratch.resolve("full.db"), progress::update));
+            }
+            if (replays) {
+                for (TimelineReport.Span span : report.spans()) {
+                    try {
+                        BackupLocation.replay(
+                                timeline,
+                                new RestorePoint.EndOf(span),
+                                scratch,
+                                (_, store) -> matchedHashes += store.hashes());
+                    } catch (StartupException refused) {
+                        report = report.withDefect(String.valueOf(refused.getMessage()));
+                    }
+                }
+            }
+            return report;
         }
     }
 

@@ -1,9 +1,11 @@
 package io.jangada.server.cli;
 
+import io.jangada.api.internal.ProgressLine;
 import io.jangada.backup.StoreBackupHeader;
 import io.jangada.backup.archive.BackupKeys;
 import io.jangada.backup.archive.BackupTarget;
 import io.jangada.backup.archive.BackupTargets;
+import io.jangada.backup.archive.Downloads;
 import io.jangada.backup.archive.Moment;
 import io.jangada.backup.archive.Replay;
 import io.jangada.backup.archive.RestorePoint;
@@ -23,6 +25,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The continuous backup that a tool's {@code --from} names. */
 @SuppressWarnings("SystemOut")
@@ -88,13 +91,28 @@ final class BackupLocation implements AutoCloseable {
     /** Rebuilds the store of {@code point} in {@code scratch}, and deletes it after the action. */
     void replay(RestorePoint point, ScratchDirectory scratch, StoreAction action)
             throws StartupException {
+        try {
+            replay(onlyTimeline(), point, scratch, action);
+        } catch (IOException failed) {
+            throw new StartupException(ExceptionMessages.describe(failed));
+        }
+    }
+
+    static void replay(
+            Timeline timeline, RestorePoint point, ScratchDirectory scratch, StoreAction action)
+            throws StartupException {
         RocksDbDirectory engines = RocksDbDirectory.of(scratch.resolve(ENGINE), ENGINE_BYTES);
         try (DurableDatabase database = new DurableDatabase(engines, CACHE_BYTES)) {
-            Timeline timeline = onlyTimeline();
             database.open();
-            Replay.Result result =
-                    new Replay(timeline, point, database, BackupLocation::warn)
-                            .run(scratch.resolve("full.db"));
+            Replay.Result result;
+            try (ProgressLine progress = ProgressLine.onStderr()) {
+                Consumer<String> warnings = warning -> warnInPlaceOf(progress, warning);
+                result =
+                        new Replay(timeline, point, database, warnings)
+                                .run(
+                                        Downloads.parallel(
+                                                scratch.resolve("full.db"), progress::update));
+            }
             try (StoreImage _ = result.snapshot()) {
                 action.run(timeline, result);
             }
@@ -103,6 +121,11 @@ final class BackupLocation implements AutoCloseable {
         } finally {
             scratch.delete(ENGINE);
         }
+    }
+
+    private static void warnInPlaceOf(ProgressLine progress, String warning) {
+        progress.close();
+        warn(warning);
     }
 
     private static void warn(String warning) {

@@ -1,6 +1,8 @@
 package io.jangada.server.cli;
 
 import io.jangada.api.internal.ProgressLine;
+import io.jangada.backup.archive.ChangeSpool;
+import io.jangada.backup.archive.SpoolDirectory;
 import io.jangada.embedded.internal.offline.Diagnosis;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.DurableStateMachine.Position;
@@ -193,6 +195,10 @@ public final class RepairCommand implements Callable<Integer> {
 
     private int execute(ServerVerifier.Report report) throws StartupException {
         try (Disk disk = FileDisk.open(directory.resolve("member"))) {
+            SpoolDirectory spool = SpoolDirectory.in(directory);
+            if (spool.exists()) {
+                ChangeSpool.markRewritten(spool);
+            }
             Repair.Plan done =
                     Repair.carryOut(
                             disk,

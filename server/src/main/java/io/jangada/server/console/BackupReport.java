@@ -20,6 +20,7 @@ public record BackupReport(
         @Nullable Long newestRevision,
         @Nullable Long newestTimeMillis,
         @Nullable Long lastFullTimeMillis,
+        @Nullable Long lastVerifiedTimeMillis,
         @Nullable String target,
         @Nullable String error) {
     private static final int TEXT_CHARACTERS_MAX = 500;
@@ -27,6 +28,7 @@ public record BackupReport(
     static BackupReport of(BackupStatus status) {
         Moment newest = status.newest();
         Instant lastFull = status.lastFull();
+        Instant verified = status.lastVerified();
         String error = status.error();
         return new BackupReport(
                 status.isUploading(),
@@ -35,6 +37,7 @@ public record BackupReport(
                 newest == null ? null : newest.revision(),
                 newest == null ? null : newest.timeMillis(),
                 lastFull == null ? null : lastFull.toEpochMilli(),
+                verified == null ? null : verified.toEpochMilli(),
                 cut(status.target()),
                 error == null ? null : cut(error));
     }
@@ -51,6 +54,7 @@ public record BackupReport(
                 newestRevision,
                 newestTimeMillis,
                 lastFullTimeMillis,
+                lastVerifiedTimeMillis,
                 null,
                 null);
     }

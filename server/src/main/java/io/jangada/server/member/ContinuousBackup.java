@@ -14,6 +14,7 @@ import io.jangada.server.schedule.BackgroundJobs;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -28,6 +29,9 @@ import java.util.function.Supplier;
  * last client, and so later than the {@link Housekeeping}.
  */
 final class ContinuousBackup implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(ContinuousBackup.class.getName());
+
+    private final ReplicaBackupSource source;
     private final BackgroundJobs background = new BackgroundJobs();
     private final BackupUploader uploader;
 
@@ -61,6 +65,7 @@ final class ContinuousBackup implements AutoCloseable {
             Path dataDir,
             ChangeSpool spool,
             ReplicaBackupSource source) {
+        this.source = source;
         uploader =
                 new BackupUploader(
                         config.openTarget(dataDir),
@@ -78,6 +83,7 @@ final class ContinuousBackup implements AutoCloseable {
                 .newSlot("the backup's catch-up probe")
                 .start(new CatchUpProbe(source.node(), spool, InstantSource.system()));
         background.newBlockingSlot("the continuous backup").start(uploader);
+        background.newBlockingSlot("the backup's upkeep").start(uploader.upkeep());
     }
 
     private Executor newJobExecutor() {
@@ -102,9 +108,14 @@ final class ContinuousBackup implements AutoCloseable {
         return uploader.status();
     }
 
-    /** Waits a few seconds for the upload of the last changes. */
+    /** Waits a few seconds for the upload of the last changes, and logs what is left. */
     @Override
     public void close() {
         background.close();
+        source.releaseSnapshot();
+        String unsaved = uploader.describeUnsaved();
+        if (unsaved != null) {
+            LOG.log(Level.WARNING, unsaved);
+        }
     }
 }

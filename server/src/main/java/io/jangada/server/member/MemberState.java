@@ -1,9 +1,9 @@
 package io.jangada.server.member;
 
 import io.jangada.backup.archive.ChangeSpool;
+import io.jangada.backup.archive.SpoolDirectory;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.consistency.ConsistencyChecker;
-import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Guard;
@@ -32,7 +32,6 @@ import io.jangada.server.etcd.watch.WatchDispatcher;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -40,8 +39,6 @@ import java.util.function.BiPredicate;
 
 /** The state machine of a member and everything that it feeds. It exists before the node starts. */
 final class MemberState {
-    private static final String SPOOL_FOLDER = "backup-spool";
-
     final StoreDirectory store;
     private final StoreSelector active;
     final MemberHeap heap;
@@ -143,7 +140,7 @@ final class MemberState {
     }
 
     private @Nullable ChangeSpool openSpool(ServerConfig config, DurableDatabase database) {
-        Path directory = config.dataDir().resolve(DataDirectory.MEMBER).resolve(SPOOL_FOLDER);
+        SpoolDirectory directory = SpoolDirectory.in(config.dataDir());
         ContinuousBackupConfig backup = config.continuousBackup();
         if (backup == null) {
             ChangeSpool.delete(directory);

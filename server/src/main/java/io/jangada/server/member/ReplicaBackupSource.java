@@ -3,6 +3,7 @@ package io.jangada.server.member;
 import io.jangada.backup.BackupFormat;
 import io.jangada.backup.BackupStream;
 import io.jangada.backup.archive.BackupSource;
+import io.jangada.backup.archive.HashFile;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.frontend.memory.ClientMemory;
 import io.jangada.frontend.memory.MemoryKind;
@@ -13,6 +14,7 @@ import io.jangada.node.Node;
 import io.jangada.node.Part;
 import io.jangada.node.ReadOutcome;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.Snapshot;
 import io.jangada.server.etcd.maintenance.BackupEncoder;
 import io.jangada.server.etcd.state.BackupPolicy;
 import io.jangada.server.etcd.state.Replica;
@@ -22,11 +24,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Gives the continuous backup what it needs of a running member. */
 final class ReplicaBackupSource implements BackupSource {
@@ -89,6 +93,14 @@ final class ReplicaBackupSource implements BackupSource {
         };
     }
 
+    /** Ends a full backup that has outlasted the member's wait for it. */
+    void releaseSnapshot() {
+        OpenSnapshot snapshot = open;
+        if (snapshot != null) {
+            snapshot.abort("this member is stopping");
+        }
+    }
+
     @Override
     public long clusterId() {
         return replica.clusterId();
@@ -100,10 +112,12 @@ final class ReplicaBackupSource implements BackupSource {
     }
 
     @Override
-    public boolean isMemberIncarnation(long incarnation) {
-        return incarnation == incarnation()
-                || replica.node().members().all().stream()
-                        .anyMatch(peer -> host.incarnationOf(peer) == incarnation);
+    public List<Long> memberIncarnations() {
+        return Stream.concat(
+                        Stream.of(incarnation()),
+                        replica.node().members().all().stream().map(host::incarnationOf))
+                .filter(known -> known != 0)
+                .toList();
     }
 
     /** The first leader of a cluster moves its store to disk before it is ready. */
@@ -202,6 +216,12 @@ final class ReplicaBackupSource implements BackupSource {
             for (Bytes blob = next(); blob != null; blob = next()) {
                 out.write(blob.toArray());
             }
+        }
+
+        @Override
+        public synchronized byte[] hash() {
+            requireOpen();
+            return HashFile.hash(Objects.requireNonNull(taken).store(), this::requireOpen);
         }
 
         private synchronized @Nullable Bytes next() {

@@ -20,6 +20,7 @@ public record BackupMetrics(Supplier<@Nullable BackupStatus> statuses) {
             return;
         }
         Instant full = status.lastFull();
+        Instant verified = status.lastVerified();
         out.gauge(
                         "jangada_backup_uploading",
                         "Whether this member is the one that uploads the continuous backup.",
@@ -42,6 +43,15 @@ public record BackupMetrics(Supplier<@Nullable BackupStatus> statuses) {
                         "jangada_backup_last_full_timestamp_seconds",
                         "The time of the newest full backup, on the uploading member; otherwise 0.",
                         full == null ? 0 : full.getEpochSecond())
+                .gauge(
+                        "jangada_backup_last_verified_timestamp_seconds",
+                        "When this member last read back all files that the newest moment needs; 0"
+                                + " if it has not.",
+                        verified == null ? 0 : verified.getEpochSecond())
+                .counter(
+                        "jangada_backup_damaged_files_total",
+                        "Damaged files that this member has found in the backup target.",
+                        status.damagedFiles())
                 .counter(
                         "jangada_backup_failures_total",
                         "Failed attempts to use the backup target.",

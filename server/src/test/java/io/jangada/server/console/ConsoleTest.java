@@ -178,7 +178,8 @@ final class ConsoleTest {
             }
         }
         BackupStatus failing =
-                new BackupStatus("s3://b", true, Duration.ZERO, 0, null, null, "no s3://b", 1, 0);
+                new BackupStatus(
+                        "s3://b", true, Duration.ZERO, 0, null, null, "no s3://b", 1, 0, null, 0);
         assertThat(ConsoleJson.encode(BackupReport.of(failing).withoutTargetAndError()).text())
                 .contains("\"failing\":true")
                 .doesNotContain("s3://b");

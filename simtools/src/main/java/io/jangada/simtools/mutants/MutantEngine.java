@@ -9,6 +9,8 @@ import java.util.Locale;
 public enum MutantEngine {
     /** Seeds of one family of the simulator. */
     SIM(io.jangada.sim.seed.SeedRunner.class.getName()),
+    /** Seeds of the continuous backup's simulation. */
+    BACKUP(io.jangada.simtools.backup.BackupSimulation.class.getName()),
     /** The model checker within given bounds. */
     EXPLORE(io.jangada.simtools.explore.ModelCheckerEntryPoint.class.getName()),
     /** The exhaustive checks of the write-ahead log. */

@@ -50,7 +50,7 @@ export function backupSummary(state) {
     if (hasTarget(state)) return 'Its age is unknown, because no member that responds is uploading';
     return html`${state.members.every((member) => member.report) ? 'Off' : 'Off on the members that respond'}; <code>--backup-to</code> turns it on`;
   }
-  const { lagMillis, newestRevision, newestTimeMillis, lastFullTimeMillis, target } = backup;
+  const { lagMillis, newestRevision, newestTimeMillis, lastFullTimeMillis, lastVerifiedTimeMillis, target } = backup;
   const lag = Number(lagMillis) < 1000 ? 'Under 1 s behind' : `${duration(Number(lagMillis))} behind`;
   // A new leader learns from the target what earlier ones have stored.
   const facts = newestRevision === undefined ? ['The newest restorable moment is not known yet'] : [
@@ -58,5 +58,6 @@ export function backupSummary(state) {
     `restores up to revision ${formatInteger(newestRevision)} of ${formatTime(Number(newestTimeMillis))}`,
   ];
   if (lastFullTimeMillis) facts.push(`last full backup ${duration(Number(state.timeMillis) - Number(lastFullTimeMillis))} ago`);
+  if (lastVerifiedTimeMillis) facts.push(`verified ${duration(Number(state.timeMillis) - Number(lastVerifiedTimeMillis))} ago`);
   return html`${facts.join(' · ')} · ${userText(memberName(uploader), 40)} uploads${target ? html` to <span class="mono">${userText(target)}</span>` : nothing}`;
 }

@@ -1,15 +1,22 @@
-package io.jangada.backup.archive;
+package io.jangada.simtools.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.jangada.backup.archive.BackupStatus;
+import io.jangada.backup.archive.BackupUploader;
 import io.jangada.backup.archive.BackupUploader.Schedule;
-import io.jangada.backup.archive.ModelCluster.Member;
+import io.jangada.backup.archive.Downloads;
+import io.jangada.backup.archive.RestorePoint;
 import io.jangada.backup.archive.RestorePoint.AtRevision;
 import io.jangada.backup.archive.RestorePoint.AtTime;
 import io.jangada.backup.archive.RestorePoint.Latest;
+import io.jangada.backup.archive.Timeline;
+import io.jangada.backup.archive.TimelineReport;
+import io.jangada.database.Commands;
+import io.jangada.kv.auth.AuthCommand;
+import io.jangada.sim.chance.KeyedRandom;
 
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,14 +24,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
 
 /** What members upload under faults, and what a replay makes of it. */
 final class ContinuousBackupTest {
@@ -34,22 +39,20 @@ final class ContinuousBackupTest {
 
     @TempDir private Path folder;
     private final MemoryTarget target = new MemoryTarget();
-    private final List<ModelCluster> clusters = new ArrayList<>();
 
-    @AfterEach
-    void closeSpools() {
-        clusters.forEach(ModelCluster::close);
-    }
-
-    private ModelCluster start(Schedule schedule, long spoolBytes, long seed) throws IOException {
-        Path own = Files.createDirectory(folder.resolve("cluster" + clusters.size()));
-        ModelCluster cluster = new ModelCluster(own, target, schedule, spoolBytes, seed);
-        clusters.add(cluster);
+    private BackupCluster start(Schedule schedule, long spoolBytes, long seed) {
+        BackupCluster cluster =
+                new BackupCluster(
+                        folder.resolve("scratch"),
+                        target,
+                        schedule,
+                        spoolBytes,
+                        KeyedRandom.of(seed, "test", 0));
         cluster.run(3);
         return cluster;
     }
 
-    private ModelCluster start() throws IOException {
+    private BackupCluster start() {
         return start(DAILY, LARGE_SPOOL, 1);
     }
 
@@ -59,23 +62,22 @@ final class ContinuousBackupTest {
         return found.getFirst();
     }
 
-    private void assertRestores(ModelCluster cluster, RestorePoint point) throws IOException {
-        assertThat(cluster.restore(onlyTimeline(), point))
+    private void assertRestores(BackupCluster cluster, RestorePoint point) throws IOException {
+        assertThat(cluster.replay(onlyTimeline(), point).hash())
                 .as("%s", point)
-                .isEqualTo(cluster.hashAt(point));
+                .isEqualTo(cluster.log.at(point).hash());
     }
 
     /** Writes one file of changes for each put. */
-    private static void putSlowly(ModelCluster cluster, int count) {
+    private static void putSlowly(BackupCluster cluster, int count) {
         for (int i = 0; i < count; i++) {
             cluster.put("key" + i, "value" + i);
             cluster.run(5);
         }
     }
 
-    private void assertComplete(ModelCluster cluster) throws IOException {
-        assertThat(TimelineReport.verify(onlyTimeline(), folder.resolve("scratch")).defects())
-                .isEmpty();
+    private void assertComplete(BackupCluster cluster) throws IOException {
+        assertThat(TimelineReport.verify(onlyTimeline(), cluster.downloads).defects()).isEmpty();
         assertRestores(cluster, new Latest());
         for (long revision = 1; revision <= cluster.revision(); revision++) {
             assertRestores(cluster, new AtRevision(revision));
@@ -84,7 +86,7 @@ final class ContinuousBackupTest {
 
     @Test
     void restoresEveryRevisionAndTimeWithLeasesUsersAndCompactions() throws IOException {
-        ModelCluster cluster = start();
+        BackupCluster cluster = start();
         List<Instant> times = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
             cluster.commitRandom();
@@ -104,26 +106,26 @@ final class ContinuousBackupTest {
 
     @Test
     void staysWithinFiveSecondsAndWritesNothingWhileIdle() throws IOException {
-        ModelCluster cluster = start();
+        BackupCluster cluster = start();
         BackupUploader uploader = cluster.members.getFirst().uploader;
         for (int i = 0; i < 30; i++) {
             cluster.put("key", "value" + i);
             cluster.run(1);
             assertThat(uploader.status().lag()).isLessThanOrEqualTo(Duration.ofSeconds(5));
         }
-        cluster.run(5);
+        cluster.run(60);
         int files = target.files.size();
         cluster.run(1000);
 
         assertThat(target.files).hasSize(files);
-        assertThat(files).isLessThan(10);
+        assertThat(files).isLessThan(12);
         assertThat(uploader.status().lag()).isZero();
         assertThat(cluster.members.getLast().uploader.status().isUploading()).isFalse();
     }
 
     @Test
     void newLeaderUploadsWhatItsPredecessorDidNot() throws IOException {
-        ModelCluster cluster = start();
+        BackupCluster cluster = start();
         putSlowly(cluster, 2);
         cluster.put("unsent", "");
         cluster.members.getFirst().kill();
@@ -136,7 +138,7 @@ final class ContinuousBackupTest {
 
     @Test
     void survivorWithoutQuorumUploadsTheLastChanges() throws IOException {
-        ModelCluster cluster = start();
+        BackupCluster cluster = start();
         cluster.put("unsent", "");
         cluster.members.get(0).kill();
         cluster.members.get(1).kill();
@@ -147,7 +149,7 @@ final class ContinuousBackupTest {
 
     @Test
     void stoppingLeaderUploadsTheLastChanges() throws IOException {
-        ModelCluster cluster = start();
+        BackupCluster cluster = start();
         cluster.put("unsent", "");
         cluster.members.getFirst().uploader.close();
 
@@ -156,14 +158,15 @@ final class ContinuousBackupTest {
 
     @Test
     void outageAndRestartOfAllMembersLeaveNoGap() throws IOException {
-        ModelCluster cluster = start();
+        BackupCluster cluster = start();
+        putSlowly(cluster, 1);
         target.fails = _ -> true;
         putSlowly(cluster, 6);
         BackupStatus status = cluster.members.getFirst().uploader.status();
         assertThat(status.error()).contains("the target is down");
         assertThat(status.lag()).isGreaterThanOrEqualTo(Duration.ofSeconds(29));
 
-        cluster.members.forEach(Member::kill);
+        cluster.members.forEach(BackupMember::kill);
         cluster.members.forEach(member -> member.restart(2));
         cluster.elect(cluster.members.getLast());
         cluster.run(3);
@@ -179,7 +182,7 @@ final class ContinuousBackupTest {
     @CsvSource({"0, true", "0, false", "1, true", "1, false"})
     void targetThatListsNothingForAWhileGetsNoGap(int leader, boolean writesFail)
             throws IOException {
-        ModelCluster cluster = start();
+        BackupCluster cluster = start();
         putSlowly(cluster, 2);
         target.listsNothing = true;
         target.fails = _ -> writesFail;
@@ -198,17 +201,16 @@ final class ContinuousBackupTest {
 
     @Test
     void longOutageKeepsTheSpoolSmallAndEndsInANamedGap() throws IOException {
-        ModelCluster cluster = start(DAILY, SMALL_SPOOL, 1);
+        BackupCluster cluster = start(DAILY, SMALL_SPOOL, 1);
         putSlowly(cluster, 2);
         target.fails = _ -> true;
         for (int i = 0; i < 200; i++) {
             cluster.put("key", "v".repeat(200));
         }
         cluster.run(5);
-        try (var files = Files.list(folder.resolve("cluster0/spool0"))) {
-            assertThat(files.mapToLong(file -> file.toFile().length()).sum())
-                    .isLessThan(SMALL_SPOOL * 5 / 4);
-        }
+        MemorySpoolDisk disk = cluster.members.getFirst().disk;
+        assertThat(disk.list().stream().mapToLong(disk::size).sum())
+                .isLessThan(SMALL_SPOOL * 5 / 4);
         target.fails = _ -> false;
         cluster.run(6);
         putSlowly(cluster, 1);
@@ -216,7 +218,7 @@ final class ContinuousBackupTest {
         assertRestores(cluster, new Latest());
         assertRestores(cluster, new AtRevision(3));
         assertThatIOException()
-                .isThrownBy(() -> cluster.restore(onlyTimeline(), new AtRevision(50)))
+                .isThrownBy(() -> cluster.replay(onlyTimeline(), new AtRevision(50)))
                 .withMessageContainingAll("are missing", "/full/", "--to-revision 3 ");
         assertThat(TimelineReport.list(onlyTimeline()).defects())
                 .singleElement()
@@ -227,7 +229,7 @@ final class ContinuousBackupTest {
 
     @Test
     void changesContinueWhileAFullBackupIsSlowOrFails() throws IOException {
-        ModelCluster cluster =
+        BackupCluster cluster =
                 start(new Schedule(Duration.ofSeconds(10), DAILY.retention()), LARGE_SPOOL, 1);
         for (int i = 0; i < 30; i++) {
             cluster.put("key", "value" + i);
@@ -246,7 +248,7 @@ final class ContinuousBackupTest {
 
     @Test
     void emptiedTargetGetsANewFullBackup() throws IOException {
-        ModelCluster cluster = start();
+        BackupCluster cluster = start();
         putSlowly(cluster, 2);
         target.files.clear();
         cluster.run(310);
@@ -259,8 +261,8 @@ final class ContinuousBackupTest {
 
     @Test
     void refusesATimeAmongChangesThatWereRecordedLate() throws IOException {
-        ModelCluster cluster = start();
-        Member late = cluster.members.getLast();
+        BackupCluster cluster = start();
+        BackupMember late = cluster.members.getLast();
         late.kill();
         target.fails = _ -> true;
         cluster.put("key", "before");
@@ -275,7 +277,7 @@ final class ContinuousBackupTest {
         putSlowly(cluster, 1);
 
         assertThatIOException()
-                .isThrownBy(() -> cluster.restore(onlyTimeline(), new AtTime(between)))
+                .isThrownBy(() -> cluster.replay(onlyTimeline(), new AtTime(between)))
                 .withMessageContainingAll("catching up", "--to-revision 1 ");
         assertRestores(cluster, new AtTime(afterCatchUp));
         assertComplete(cluster);
@@ -283,9 +285,9 @@ final class ContinuousBackupTest {
 
     @Test
     void restoresATimeAtWhichAllMembersWereDown() throws IOException {
-        ModelCluster cluster = start();
+        BackupCluster cluster = start();
         putSlowly(cluster, 1);
-        cluster.members.forEach(Member::kill);
+        cluster.members.forEach(BackupMember::kill);
         Instant down = cluster.now().plusSeconds(30);
         cluster.run(60);
         cluster.members.forEach(member -> member.restart(0));
@@ -298,7 +300,7 @@ final class ContinuousBackupTest {
 
     @Test
     void damagedNewestFileGetsAFullBackupInTheSameTimeline() throws IOException {
-        ModelCluster cluster = start();
+        BackupCluster cluster = start();
         putSlowly(cluster, 2);
         target.files.put(target.names(".log").getLast(), new byte[9]);
         cluster.elect(cluster.members.getLast());
@@ -309,36 +311,37 @@ final class ContinuousBackupTest {
 
     @Test
     void clustersWithOneIdAndEqualCommandsKeepSeparateTimelines() throws IOException {
-        ModelCluster parent = start();
-        ModelCluster twin = start(DAILY, LARGE_SPOOL, 2);
+        BackupCluster parent = start();
+        BackupCluster twin = start(DAILY, LARGE_SPOOL, 2);
         assertThat(Timeline.findAll(target)).hasSize(2);
-        for (ModelCluster cluster : List.of(parent, twin)) {
+        for (BackupCluster cluster : List.of(parent, twin)) {
             cluster.put("name", cluster == parent ? "parent" : "twin");
             cluster.run(5);
             putSlowly(cluster, 1);
         }
-        for (ModelCluster cluster : List.of(parent, twin)) {
+        for (BackupCluster cluster : List.of(parent, twin)) {
             cluster.elect(cluster.members.getLast());
             putSlowly(cluster, 2);
         }
 
         List<String> restored = new ArrayList<>();
         for (Timeline timeline : Timeline.findAll(target)) {
-            restored.add(parent.restore(timeline, new Latest()));
+            restored.add(parent.replay(timeline, new Latest()).hash());
         }
         assertThat(restored)
-                .containsExactlyInAnyOrder(parent.hashAt(new Latest()), twin.hashAt(new Latest()));
+                .containsExactlyInAnyOrder(
+                        parent.log.at(new Latest()).hash(), twin.log.at(new Latest()).hash());
     }
 
     /** The same seed gives the same incarnations, as copies of the disks have. */
     @ParameterizedTest
     @ValueSource(ints = {1, 9})
     void rolledBackClusterStartsANewTimeline(int putsBeforeTargetReturns) throws IOException {
-        ModelCluster original = start();
+        BackupCluster original = start();
         putSlowly(original, 4);
         Timeline first = onlyTimeline();
         target.fails = _ -> true;
-        ModelCluster copy = start();
+        BackupCluster copy = start();
         copy.skip(Duration.ofHours(1));
         for (int i = 0; i < putsBeforeTargetReturns; i++) {
             copy.put("other", "value" + i);
@@ -348,15 +351,16 @@ final class ContinuousBackupTest {
 
         List<Timeline> timelines = Timeline.findAll(target);
         assertThat(timelines).hasSize(2).startsWith(first);
-        assertThat(copy.restore(first, new Latest())).isEqualTo(original.hashAt(new Latest()));
-        assertThat(copy.restore(timelines.getLast(), new Latest()))
-                .isEqualTo(copy.hashAt(new Latest()));
+        assertThat(copy.replay(first, new Latest()).hash())
+                .isEqualTo(original.log.at(new Latest()).hash());
+        assertThat(copy.replay(timelines.getLast(), new Latest()).hash())
+                .isEqualTo(copy.log.at(new Latest()).hash());
     }
 
     @Test
     void retentionKeepsEveryMomentOfItsPeriodAndLittleMore() throws IOException {
         Duration retention = Duration.ofSeconds(100);
-        ModelCluster cluster =
+        BackupCluster cluster =
                 start(new Schedule(Duration.ofSeconds(40), retention), LARGE_SPOOL, 1);
         for (int i = 0; i < 80; i++) {
             putSlowly(cluster, 1);
@@ -368,13 +372,13 @@ final class ContinuousBackupTest {
         assertThat(target.names(".db")).hasSizeBetween(3, 4);
         assertThat(target.names(".log")).hasSizeLessThan(40);
         assertThatIOException()
-                .isThrownBy(() -> cluster.restore(onlyTimeline(), new AtRevision(2)))
+                .isThrownBy(() -> cluster.replay(onlyTimeline(), new AtRevision(2)))
                 .withMessageContaining("the backup begins with revision");
     }
 
     @Test
     void idleClusterKeepsItsBackupBeyondTheRetention() throws IOException {
-        ModelCluster cluster = start();
+        BackupCluster cluster = start();
         putSlowly(cluster, 2);
         for (int day = 0; day < 20; day++) {
             cluster.skip(Duration.ofDays(1));
@@ -382,12 +386,13 @@ final class ContinuousBackupTest {
         }
 
         assertRestores(cluster, new Latest());
-        assertThat(target.files).hasSize(1);
+        assertThat(target.names(".db")).hasSize(1);
+        assertThat(target.names(".log")).isEmpty();
     }
 
     @Test
     void everyDamagedByteAndEveryTruncationIsNamedWithTheLastGoodMoment() throws IOException {
-        ModelCluster cluster = start();
+        BackupCluster cluster = start();
         putSlowly(cluster, 3);
         String name = target.names(".log").get(1);
         byte[] intact = target.read(name).readAllBytes();
@@ -399,24 +404,24 @@ final class ContinuousBackupTest {
             target.files.put(name, damaged);
 
             assertThatIOException()
-                    .isThrownBy(() -> cluster.restore(onlyTimeline(), new Latest()))
+                    .isThrownBy(() -> cluster.replay(onlyTimeline(), new Latest()))
                     .withMessageContainingAll(name + " is damaged", "--to-revision 2 ");
         }
         assertRestores(cluster, new AtRevision(2));
-        TimelineReport report = TimelineReport.verify(onlyTimeline(), folder.resolve("scratch"));
+        TimelineReport report = TimelineReport.verify(onlyTimeline(), cluster.downloads);
         assertThat(report.defects().getFirst()).contains(name + " is damaged");
         assertThat(report.spans().getLast().last().revision()).isEqualTo(2);
     }
 
     @Test
     void missingFileIsAGap() throws IOException {
-        ModelCluster cluster = start();
+        BackupCluster cluster = start();
         putSlowly(cluster, 3);
         List<String> names = target.names(".log");
         target.files.remove(names.get(1));
 
         assertThatIOException()
-                .isThrownBy(() -> cluster.restore(onlyTimeline(), new Latest()))
+                .isThrownBy(() -> cluster.replay(onlyTimeline(), new Latest()))
                 .withMessageContainingAll(names.get(2) + " are missing", "--to-revision 2 ");
         assertRestores(cluster, new AtRevision(2));
         assertThat(cluster.warnings).singleElement().asString().contains("are missing");
@@ -426,7 +431,7 @@ final class ContinuousBackupTest {
 
     @Test
     void damagedFullBackupIsNamedAndAnOlderOneUsed() throws IOException {
-        ModelCluster cluster =
+        BackupCluster cluster =
                 start(new Schedule(Duration.ofSeconds(20), DAILY.retention()), LARGE_SPOOL, 1);
         putSlowly(cluster, 6);
         List<String> fulls = target.names(".db");
@@ -440,70 +445,172 @@ final class ContinuousBackupTest {
                 .contains(fulls.getLast() + " is damaged");
         target.files.put(fulls.getFirst(), new byte[0]);
         assertThatIOException()
-                .isThrownBy(() -> cluster.restore(onlyTimeline(), new Latest()))
+                .isThrownBy(() -> cluster.replay(onlyTimeline(), new Latest()))
                 .withMessageContaining("every full backup before it is damaged");
     }
 
     @Test
     void refusesAMomentBeyondTheEnd() throws IOException {
-        ModelCluster cluster = start();
+        BackupCluster cluster = start();
         putSlowly(cluster, 2);
         for (RestorePoint point : List.of(new AtRevision(4), new AtTime(cluster.now()))) {
             assertThatIOException()
-                    .isThrownBy(() -> cluster.restore(onlyTimeline(), point))
+                    .isThrownBy(() -> cluster.replay(onlyTimeline(), point))
                     .withMessageContainingAll("nothing newer", "--to-revision 3 ");
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-    void randomFaultsNeverGiveAWrongStore(long seed) throws IOException {
-        Random random = new Random(seed);
-        Schedule schedule = new Schedule(Duration.ofSeconds(60), Duration.ofSeconds(200));
-        ModelCluster cluster = start(schedule, seed % 2 == 0 ? SMALL_SPOOL : LARGE_SPOOL, seed);
-        for (int second = 0; second < 400; second++) {
-            Member member = cluster.members.get(random.nextInt(3));
-            for (int i = random.nextInt(4); i > 0 && cluster.leader != null; i--) {
-                cluster.commitRandom();
-            }
-            switch (random.nextInt(25)) {
-                case 0 -> member.kill();
-                case 1, 2, 3 -> restart(member, random);
-                case 4, 5, 6 -> cluster.elect(member.isUp ? member : null);
-                case 7 -> target.fails = _ -> random.nextInt(4) == 0;
-                case 8 -> target.fails = _ -> true;
-                case 9, 10, 11 -> target.fails = _ -> false;
-                default -> member.runJobs();
-            }
-            cluster.tick();
-        }
-        target.fails = _ -> false;
-        cluster.members.forEach(member -> restart(member, random));
-        cluster.elect(cluster.members.getFirst());
-        cluster.run(60);
+    @Test
+    void leaderThatStopsBeforeItsFirstFullBackupWritesIt() throws IOException {
+        target.fails = _ -> true;
+        BackupCluster cluster = start();
+        cluster.put("key", "");
+        target.heal();
 
+        assertThat(cluster.members.getFirst().stop()).isNull();
         assertRestores(cluster, new Latest());
-        for (TimelineReport.Span span :
-                TimelineReport.verify(onlyTimeline(), folder.resolve("scratch")).spans()) {
-            // At the last revision before a gap, the store may have changed further.
-            for (long revision = span.first().revision();
-                    revision < span.last().revision();
-                    revision += 1 + random.nextInt(8)) {
-                assertRestores(cluster, new AtRevision(revision));
-            }
-        }
-        assertThat(cluster.warnings).isEmpty();
     }
 
-    private static void restart(Member member, Random random) {
-        if (!member.isUp) {
-            if (random.nextInt(4) == 0) {
-                member.loseSpool();
-            }
-            member.restart(random.nextInt(20));
-            if (random.nextInt(4) == 0) {
-                member.installSnapshot();
-            }
+    @Test
+    void stoppingFollowerUploadsWhatAKilledLeaderDidNot() throws IOException {
+        BackupCluster cluster = start();
+        cluster.put("unsent", "");
+        cluster.members.getFirst().kill();
+
+        assertThat(cluster.members.getLast().stop()).isNull();
+        assertComplete(cluster);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-20, 20, 3600})
+    void refusesOnlyTheTimesThatALastingStepHasSkippedOrRepeated(int seconds) throws IOException {
+        BackupCluster cluster = start();
+        Instant early = cluster.now().plusSeconds(7);
+        putSlowly(cluster, 3);
+        cluster.run(30);
+        AtTime unclear = new AtTime(cluster.now().plusSeconds(seconds / 2));
+        cluster.members.getFirst().clockErrorMillis = seconds * 1000L;
+        putSlowly(cluster, 8);
+
+        assertThatIOException()
+                .isThrownBy(() -> cluster.replay(onlyTimeline(), unclear))
+                .withMessageContainingAll("skipped or repeated", "--to-revision");
+        assertThat(TimelineReport.list(onlyTimeline()).clockWarning()).isNotNull();
+        assertRestores(cluster, new AtTime(early));
+        assertComplete(cluster);
+    }
+
+    @Test
+    void stepThatLooksLikeTheScheduleExpiresNothing() throws IOException {
+        BackupCluster cluster =
+                start(new Schedule(Duration.ofHours(1), Duration.ofHours(1)), LARGE_SPOOL, 1);
+        for (int i = 0; i < 3; i++) {
+            cluster.members.getFirst().clockErrorMillis += Duration.ofHours(1).toMillis();
+            putSlowly(cluster, 2);
         }
+
+        assertThat(target.names(".db")).hasSize(4);
+        assertComplete(cluster);
+    }
+
+    @Test
+    void refusesAStoreThatDiffersFromTheRecordedHash() throws IOException {
+        BackupCluster cluster = start();
+        putSlowly(cluster, 2);
+        assertThat(cluster.replay(onlyTimeline(), new Latest()).matchedHashes()).isOne();
+        // The leader's store changes without an entry, and without a new revision.
+        cluster.log.database.applyWithoutResult(
+                cluster.log.lastIndex(), Commands.encode(new AuthCommand.AddRole("stray")));
+        putSlowly(cluster, 14);
+
+        assertThatIOException()
+                .isThrownBy(() -> cluster.replay(onlyTimeline(), new Latest()))
+                .withMessageContainingAll("differs", target.names(".hash").getLast());
+        assertRestores(cluster, new AtRevision(3));
+    }
+
+    @Test
+    void damagedHashIsReportedAndPreventsNoRestore() throws IOException {
+        BackupCluster cluster = start();
+        putSlowly(cluster, 2);
+        target.damage(target.names(".hash").getLast(), 3);
+
+        assertRestores(cluster, new Latest());
+        assertThat(TimelineReport.verify(onlyTimeline(), cluster.downloads).defects())
+                .hasSize(1)
+                .isEqualTo(cluster.warnings);
+    }
+
+    @ParameterizedTest
+    @CsvSource({".db, 0, 0", ".db, 3, 0", ".log, 3, 0", ".log, 3, 1"})
+    void leaderReplacesADamagedFile(String kind, int puts, int leader) throws IOException {
+        BackupCluster cluster = start();
+        putSlowly(cluster, puts);
+        if (leader > 0) {
+            cluster.elect(cluster.members.get(leader));
+        }
+        Instant damagedAt = cluster.now();
+        target.damage(target.names(kind).getFirst(), 520);
+        cluster.run(200);
+
+        BackupStatus status = cluster.members.get(leader).uploader.status();
+        assertThat(status.damagedFiles()).isOne();
+        assertThat(status.lastVerified()).isAfter(damagedAt);
+        assertThat(status.error()).isNull();
+        assertThat(target.names(".db")).hasSize(2);
+        assertRestores(cluster, new Latest());
+        if (kind.equals(".log")) {
+            assertRestores(cluster, new AtRevision(3));
+        }
+    }
+
+    @Test
+    void memberWithTheWrongKeyChangesNothing() {
+        BackupCluster cluster = start();
+        List<String> before = target.names("");
+        target.refusesReads = true;
+        cluster.elect(cluster.members.getLast());
+        cluster.skip(Duration.ofDays(30));
+        putSlowly(cluster, 3);
+
+        assertThat(target.names("")).isEqualTo(before);
+        assertThat(cluster.members.getLast().uploader.status().error()).contains("another key");
+    }
+
+    @Test
+    void leaderReadsALargeBackupBackInSteps() {
+        target.fails = _ -> true;
+        BackupCluster cluster = start();
+        cluster.put("large", "v".repeat(5 << 20));
+        target.heal();
+        for (int second = 0; second < 10; second++) {
+            target.bytesRead = 0;
+            cluster.run(1);
+            assertThat(target.bytesRead).isLessThan(4200 << 10);
+        }
+
+        assertThat(cluster.members.getFirst().uploader.status().lastVerified()).isNotNull();
+    }
+
+    @Test
+    void restoreFetchesSixteenFilesAheadAndStreamsALargeOne() throws IOException {
+        BackupCluster cluster = start();
+        putSlowly(cluster, 30);
+        cluster.put("large", "v".repeat(600 << 10));
+        cluster.run(5);
+        List<String> events = new ArrayList<>();
+        cluster.downloads =
+                new Downloads(
+                        folder.resolve("scratch"),
+                        fetch -> {
+                            events.add("fetch");
+                            fetch.run();
+                        },
+                        line -> events.add(line.get()));
+
+        assertRestores(cluster, new Latest());
+        assertThat(events.stream().takeWhile(event -> !event.contains("reading the changes")))
+                .filteredOn("fetch"::equals)
+                .hasSize(16);
     }
 }

@@ -1,0 +1,71 @@
+package io.jangada.backup.archive;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * The end of a timeline, as its names give it.
+ *
+ * @param full its newest full backup; null if it has none
+ * @param newest the last moment that the changes after {@code full} reach
+ * @param files the number of files that lead from {@code full} to {@code newest}
+ * @param end the last moment of any file, which may lie beyond a gap
+ * @param lastFiles the newest files of changes, oldest first
+ */
+record TimelineTail(
+        Timeline timeline,
+        @Nullable FullBackup full,
+        @Nullable Moment newest,
+        int files,
+        Moment end,
+        List<ChangeFile> lastFiles) {
+    private static final int LAST_FILES_MAX = 64;
+    private static final Moment START = new Moment(0, 0, 0);
+
+    static TimelineTail ofNew(Timeline timeline) {
+        return new TimelineTail(timeline, null, null, 0, START, List.of());
+    }
+
+    /** Returns null unless a member that {@code lineage} knows has written to the timeline. */
+    static @Nullable TimelineTail read(Timeline timeline, Lineage lineage) throws IOException {
+        List<FullBackup> fulls = timeline.fullBackups();
+        boolean byMember = fulls.stream().anyMatch(each -> lineage.hasMet(each.writer()));
+        FullBackup full = fulls.isEmpty() ? null : fulls.getLast();
+        Moment newest = full == null ? null : full.moment();
+        Moment end = START;
+        int files = 0;
+        Deque<ChangeFile> lastFiles = new ArrayDeque<>();
+        ChangeListing listing = new ChangeListing(timeline, firstFolder(fulls), 0);
+        while (listing.next() instanceof ChangeFile file) {
+            byMember |= lineage.hasMet(file.writer());
+            if (newest != null && file.continues(newest.index())) {
+                newest = file.last();
+                files++;
+            }
+            if (file.last().index() > end.index()) {
+                end = file.last();
+                lastFiles.add(file);
+                if (lastFiles.size() > LAST_FILES_MAX) {
+                    lastFiles.removeFirst();
+                }
+            }
+        }
+        end = newest != null && newest.index() > end.index() ? newest : end;
+        return byMember
+                ? new TimelineTail(timeline, full, newest, files, end, List.copyOf(lastFiles))
+                : null;
+    }
+
+    /** While the leader writes a full backup, other members still use the previous one's folder. */
+    static long firstFolder(List<FullBackup> fulls) {
+        return fulls.stream()
+                .mapToLong(each -> each.moment().index())
+                .filter(index -> index < fulls.getLast().moment().index())
+                .max()
+                .orElse(0);
+    }
+}

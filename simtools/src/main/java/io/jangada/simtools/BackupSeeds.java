@@ -1,0 +1,34 @@
+package io.jangada.simtools;
+
+import io.jangada.simtools.backup.BackupSimulation;
+import io.jangada.simtools.storage.RowTally;
+
+import java.util.function.Consumer;
+
+/** {@code sim --backup}: runs seeds of the {@link BackupSimulation}, up to the first that fails. */
+final class BackupSeeds {
+    private BackupSeeds() {}
+
+    static int run(long first, long count, int threads, boolean trace) throws InterruptedException {
+        RowTally total = new RowTally();
+        Consumer<String> lines = trace ? Main::print : line -> {};
+        try (var workers =
+                new ParallelTasks<>(
+                        seed -> BackupSimulation.run(seed, lines),
+                        first,
+                        first + count - 1,
+                        threads)) {
+            for (long done = 0; done < count && total.violationCount() == 0; done++) {
+                total.add(workers.next());
+            }
+        }
+        if (total.violationCount() > 0) {
+            return Main.fail(
+                    total.violations().getFirst()
+                            + "; sim --backup --seed SEED --trace replays it");
+        }
+        total.counts().forEach((name, times) -> Main.print("%,10d  %s".formatted(times, name)));
+        Main.print("%,d seeds of the continuous backup: no invariant violated".formatted(count));
+        return 0;
+    }
+}
