@@ -228,7 +228,8 @@ public final class BackupUploader implements Part, AutoCloseable {
         BackupVerifier.Broken damage = upkeep.takeDamage();
         if (damage != null && damage.timeline().equals(current.timeline())) {
             jobs.requestFull();
-            if (damage.file() instanceof ChangeFile file) {
+            ChangeFile file = damage.file();
+            if (file != null) {
                 current.uploadAgain(file);
             }
         }
@@ -256,10 +257,11 @@ public final class BackupUploader implements Part, AutoCloseable {
         if (selected.continuation() == Continuation.NEEDS_FULL) {
             jobs.requestFull();
         }
+        Moment expected = previous == null ? null : previous.restorable();
         if (previous == null) {
             clockSteps.discardBefore(found == null ? Long.MAX_VALUE : found.index());
         } else if (isLeader
-                && previous.restorable() instanceof Moment expected
+                && expected != null
                 && (found == null || found.index() < expected.index())) {
             LOG.log(
                     Level.WARNING,
@@ -359,7 +361,8 @@ public final class BackupUploader implements Part, AutoCloseable {
             }
             saved = current.restorable();
         }
-        isSavedAtClose = saved instanceof Moment newest && newest.index() >= applied;
+        Moment newest = saved;
+        isSavedAtClose = newest != null && newest.index() >= applied;
     }
 
     /** Says what {@link #close} has not uploaded so far; null if nothing is left. Any thread. */

@@ -130,9 +130,8 @@ final class BackupVerifier {
         }
         ChangeFile file = files.next();
         if (file == null || file.afterIndex() > position) {
-            if (lastDamage != null
-                    && lastDamage.file() instanceof ChangeFile needed
-                    && needed.continues(position)) {
+            ChangeFile needed = lastDamage == null ? null : lastDamage.file();
+            if (needed != null && needed.continues(position)) {
                 return lastDamage;
             }
             // The uploader's next review replaces missing files.

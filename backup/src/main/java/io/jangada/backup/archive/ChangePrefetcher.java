@@ -38,7 +38,11 @@ final class ChangePrefetcher {
     /** Returns null after the last file. */
     @Nullable ChangeFile next() throws IOException {
         fetches.pollFirst();
-        while (fetches.size() < FILES_MAX && listing.next() instanceof ChangeFile file) {
+        while (fetches.size() < FILES_MAX) {
+            ChangeFile file = listing.next();
+            if (file == null) {
+                break;
+            }
             fetches.add(
                     new Fetch(
                             file,

@@ -104,10 +104,11 @@ final class RestoreTimeCheck {
     private void visit(Moment moment) {
         highest = moment.timeMillis() > highest.timeMillis() ? moment : highest;
         lastCandidate = point.includes(moment) ? moment : lastCandidate;
+        ClockStep back = ClockStep.between(highest, moment);
         if (point.includes(highest)) {
             highestBefore = highest;
             firstCandidate = moment;
-        } else if (ClockStep.between(highest, moment) instanceof ClockStep back) {
+        } else if (back != null) {
             step = point.includes(moment) ? back.union(step) : step;
             if (lowestAfter == null || moment.timeMillis() < lowestAfter.timeMillis()) {
                 lowestAfter = moment;

@@ -86,13 +86,16 @@ final class TimelineScan {
     }
 
     private @Nullable ChangeFile nextIntactFile() throws IOException {
-        while ((contents == null ? listing.next() : contents.next()) instanceof ChangeFile file) {
+        while (true) {
+            ChangeFile file = contents == null ? listing.next() : contents.next();
+            if (file == null) {
+                return null;
+            }
             if (passes(file.path(), () -> readCurrent(file))) {
                 changeFiles++;
                 return file;
             }
         }
-        return null;
     }
 
     private void readCurrent(ChangeFile file) throws IOException {

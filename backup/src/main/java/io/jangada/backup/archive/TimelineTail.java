@@ -40,7 +40,7 @@ record TimelineTail(
         int files = 0;
         Deque<ChangeFile> lastFiles = new ArrayDeque<>();
         ChangeListing listing = new ChangeListing(timeline, firstFolder(fulls), 0);
-        while (listing.next() instanceof ChangeFile file) {
+        for (ChangeFile file = listing.next(); file != null; file = listing.next()) {
             byMember |= lineage.hasMet(file.writer());
             if (newest != null && file.continues(newest.index())) {
                 newest = file.last();

@@ -195,9 +195,11 @@ final class TimelineWriter {
     private Extent measure(Moment after, long indexMax) throws GapException {
         Extent extent = new Extent();
         try (SpoolCursor cursor = spool.readAfter(after.index())) {
-            while (!extent.isCutShort
-                    && cursor.next() instanceof Change change
-                    && change.moment().index() <= indexMax) {
+            while (!extent.isCutShort) {
+                Change change = cursor.next();
+                if (change == null || change.moment().index() > indexMax) {
+                    break;
+                }
                 // A file ends on each side of a step back, so that the names show both times.
                 Moment previous = Objects.requireNonNullElse(extent.last, after);
                 boolean stepsBack = ClockStep.between(previous, change.moment()) != null;

@@ -41,7 +41,7 @@ final class ChangeSpoolTest {
     private static List<Long> read(ChangeSpool spool, long after) throws IOException {
         List<Long> indexes = new ArrayList<>();
         try (SpoolCursor cursor = spool.readAfter(after)) {
-            while (cursor.next() instanceof Change change) {
+            for (Change change = cursor.next(); change != null; change = cursor.next()) {
                 indexes.add(change.moment().index());
             }
         }

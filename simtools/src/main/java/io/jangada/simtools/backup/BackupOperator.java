@@ -191,6 +191,10 @@ final class BackupOperator {
                 fork(
                         cluster.log.clusterId,
                         Math.max(0, cluster.log.lastIndex() - 1 - choice.below(8)));
+                if (choice.happens(0.5)) {
+                    recover(leader);
+                    write(80); // A small spool then has nothing left to compare.
+                }
             }
             case LOST_LOG_END -> {
                 keepOnly(leader);

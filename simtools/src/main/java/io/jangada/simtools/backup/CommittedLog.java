@@ -67,7 +67,7 @@ final class CommittedLog {
     }
 
     long lastIndex() {
-        return entries.size() - 1;
+        return entries.size() - 1L;
     }
 
     Entry get(long index) {

@@ -76,8 +76,8 @@ final class MemorySpoolDisk implements SpoolDisk {
     }
 
     @Override
-    public void replace(String name, byte[] contents) throws IOException {
-        create(name).write(contents);
+    public void replace(String name, byte[] contents) {
+        newFile(name).writeBytes(contents);
         durable.add(name);
     }
 
