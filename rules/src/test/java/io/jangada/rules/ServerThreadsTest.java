@@ -36,6 +36,7 @@ final class ServerThreadsTest {
                         "frontend.memory.JvmRestart",
                         "server.systemd.SystemdNotifier",
                         // Other commands.
+                        "backup.archive.ChangePrefetcher",
                         "backup.archive.Downloads",
                         "server.cli.DemoCommand",
                         "server.cli.ScratchDirectory",
