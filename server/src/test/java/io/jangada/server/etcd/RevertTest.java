@@ -468,8 +468,10 @@ final class RevertTest {
                     };
             ByteArrayOutputStream err = new ByteArrayOutputStream();
             String line =
-                    "revert --dial-timeout=1m --command-timeout=1m --endpoints=%s --prefix p/ %s"
-                            .formatted(endpoint(), flags);
+                    "revert --dial-timeout=1m --command-timeout=1m --endpoints=%s %s"
+                            .formatted(
+                                    endpoint(),
+                                    flags.contains("--prefix") ? flags : "--prefix p/ " + flags);
             int exit =
                     CommandRunner.run(
                             List.of(line.split(" ")),
