@@ -47,7 +47,7 @@ final class BackupVerifier {
     private long endIndex;
 
     /**
-     * @param onDamage is told once of each damaged file
+     * @param onDamage is called once for each corrupt file, with its location and the cause
      */
     BackupVerifier(Timeline timeline, Consumer<String> onDamage) {
         this.timeline = timeline;

@@ -1,13 +1,13 @@
 package io.jangada.e2e.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.MemoryCgroup;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.frontend.memory.MemoryBudget;
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,7 @@ final class ToolsBesideMemberIT {
             throws Exception {
         try (MemoryCgroup cgroup = MemoryCgroup.create(MemoryBudget.BYTES_MIN);
                 SmallestMember member = new SmallestMember(folder, cgroup.commandPrefix(), "")) {
-            assumeTrue(cgroup.isEnforced());
+            Tools.require(cgroup.isEnforced(), "cannot create a cgroup with a memory limit");
             String endpoints = "--endpoints=" + member.endpoint();
             String timeout = "--command-timeout=60s";
             for (int i = 0; i < VALUES; i++) {

@@ -128,8 +128,8 @@ final class KubernetesClient implements StatefulSetApi {
                 entries.put(String.valueOf(file.getFileName()), Files.readString(file));
             }
         } catch (IOException _) {
-            entries.clear(); // The kubelet may be replacing the files. An empty copy permits
-            // nothing.
+            // The kubelet may be replacing the files. An empty copy permits nothing.
+            entries.clear();
         }
         return new MembershipState(entries);
     }

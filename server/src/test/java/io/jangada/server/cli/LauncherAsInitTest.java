@@ -1,7 +1,8 @@
 package io.jangada.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,9 @@ final class LauncherAsInitTest {
 
     @BeforeAll
     static void requireNamespaces() throws Exception {
-        assumeTrue(new ProcessBuilder("sh", "-c", CONTAINER + "true").start().waitFor() == 0);
+        Tools.require(
+                new ProcessBuilder("sh", "-c", CONTAINER + "true").start().waitFor() == 0,
+                "cannot create a process namespace");
     }
 
     @ParameterizedTest
