@@ -95,11 +95,13 @@
     <test.inlining>-XX:FreqInlineSize=100 -XX:InlineSmallCode=500</test.inlining>
     <!-- ./check gives the tests huge pages with this, where the system has them. -->
     <test.pages/>
+    <!-- The layout of objects, for a module whose tests compare their sizes with what a member charges. -->
+    <test.headers/>
     <!-- ./check moves the adapter modules' temporary files to a tmpfs with this. -->
     <test.files/>
     <!-- The timeout of one test. JUnit interrupts a test that hangs and reports its stack trace. -->
     <one.test.seconds.max>600</one.test.seconds.max>
-    <test.jvm>-Djunit.jupiter.execution.timeout.default=${one.test.seconds.max} -Xmx${test.heap} -XX:TieredStopAtLevel=${test.tier} ${test.inlining} ${test.pages} ${test.files} -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
+    <test.jvm>-Djunit.jupiter.execution.timeout.default=${one.test.seconds.max} -Xmx${test.heap} -XX:TieredStopAtLevel=${test.tier} ${test.inlining} ${test.headers} ${test.pages} ${test.files} -XX:ReservedCodeCacheSize=256m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm>
     <!-- The timeout of all tests of one module, excluding end-to-end tests. -->
     <test.seconds.max>1800</test.seconds.max>
     <undocumented.packages>*.internal,*.internal.*,*.cli,*.cli.*</undocumented.packages>
@@ -390,6 +392,8 @@
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <mdep.skip>true</mdep.skip>
+        <!-- A build that skips Javadoc can have javac check the comments with this. -->
+        <javac.doclint>none</javac.doclint>
         <jdk.range>[21,)</jdk.range>
       </properties>
       <build>
@@ -411,7 +415,8 @@
             <configuration>
               <proc>none</proc>
               <showWarnings>false</showWarnings>
-              <compilerArgs combine.self="override"><arg>-J-XX:TieredStopAtLevel=1</arg></compilerArgs>
+              <compilerArgs combine.self="override">
+                <arg>-Xdoclint:${javac.doclint}</arg><arg>-J-XX:TieredStopAtLevel=1</arg></compilerArgs>
               <annotationProcessorPaths combine.self="override"/>
             </configuration>
           </plugin>

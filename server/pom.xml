@@ -15,6 +15,7 @@
     <skipTests>${skip.adapters}</skipTests>
     <test.forks>${waiting.forks}</test.forks>
     <test.tier>1</test.tier>
+    <test.headers>-XX:+UseCompactObjectHeaders</test.headers>
   </properties>
   <dependencies>
     <dependency><groupId>io.jangada</groupId><artifactId>database</artifactId></dependency>

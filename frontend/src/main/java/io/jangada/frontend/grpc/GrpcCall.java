@@ -33,7 +33,7 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
     /**
      * The heap of an open call's stream, exchange and interceptors, as ClientCostTest measures it.
      */
-    private static final int OPEN_CALL_BYTES = 1920;
+    private static final int OPEN_CALL_BYTES = 1728;
 
     /** The memory that a waiting message takes besides its bytes. */
     private static final int MESSAGE_OVERHEAD_BYTES = 256;

@@ -27,7 +27,7 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     // The heap of each layer after an ordinary call, as ClientCostTest measures it.
     static final int SOCKET_BYTES = 2560;
     static final int HTTP1_BYTES = 2560;
-    static final int HTTP2_BYTES = 3072;
+    static final int HTTP2_BYTES = 3328;
     static final int JDK_TLS_BYTES = 4864;
     static final int BORINGSSL_HEAP_BYTES = 2560;
 

@@ -65,8 +65,12 @@ final class ClientCostTest {
     private static final int LEASES = 526_000;
 
     private static final int CLIENTS = 200;
+    private static final int MEASUREMENTS_MAX = 20;
     private static final int SESSION_BYTES = 1792;
     private static final long LEASE = 7;
+
+    /** Each connection has one of each, and they hold all its other objects. */
+    private static final List<String> OWNERS = List.of(".ClientConnection", ".StallMonitor");
 
     private static TestMember member;
     private static MemoryAccount account;
@@ -75,7 +79,7 @@ final class ClientCostTest {
 
     /** The bytes of one client. */
     private record Cost(long heap, long charge) {
-        /** The member's other work disturbs a measurement by a few per cent. */
+        /** A charge may be rounded down by a few per cent. */
         long heapAtLeast() {
             return heap * 95 / 100;
         }
@@ -247,11 +251,26 @@ final class ClientCostTest {
     }
 
     /**
-     * Measures what the member frees when the clients leave, while their own objects stay.
+     * The heap belongs to the whole JVM, where a thread or a cache of an earlier test may end at
+     * any time. A measurement therefore counts only if the next one confirms it.
      *
      * @param otherBytes what other connections hold while these clients connect
      */
     private static Cost measure(int count, boolean secure, long otherBytes, Script script)
+            throws Exception {
+        List<Cost> costs = new ArrayList<>();
+        while (costs.size() < MEASUREMENTS_MAX) {
+            Cost cost = measureOnce(count, secure, otherBytes, script);
+            if (!costs.isEmpty() && Math.abs(costs.getLast().heap - cost.heap) < cost.heap / 100) {
+                return cost;
+            }
+            costs.add(cost);
+        }
+        throw new AssertionError("no two measurements in a row agree: " + costs);
+    }
+
+    /** Measures what the member frees when the clients leave, while their own objects stay. */
+    private static Cost measureOnce(int count, boolean secure, long otherBytes, Script script)
             throws Exception {
         Await.until("earlier clients have left", () -> chargedBytes() == 0);
         List<RawClient> clients = new ArrayList<>();
@@ -269,11 +288,11 @@ final class ClientCostTest {
         }
         Await.until("the clients have left", () -> chargedBytes() == 0);
         AtomicReference<Heap> after = new AtomicReference<>(before);
-        Await.until(
-                "the event loops have let go",
+        Await.sparingly(
+                "the event loops and their timers have let go",
                 () ->
-                        after.updateAndGet(_ -> Heap.measure()).connections
-                                <= before.connections - count);
+                        after.updateAndGet(_ -> Heap.measure()).owners
+                                <= before.owners - (long) OWNERS.size() * count);
         long heap = before.bytes - after.get().bytes;
         for (RawClient client : clients) {
             client.socket.close();
@@ -282,20 +301,19 @@ final class ClientCostTest {
     }
 
     /** What a full collection leaves. */
-    private record Heap(long bytes, long connections) {
+    private record Heap(long bytes, long owners) {
         static Heap measure() {
             long bytes = 0;
-            long connections = 0;
+            long owners = 0;
             for (String line : classHistogram().lines().toList()) {
                 String[] row = line.trim().split(" +", -1);
                 if (row.length > 3 && row[0].endsWith(":") && !row[3].contains("Filler")) {
                     long instances = Long.parseLong(row[1]);
-                    // The launcher's JVM has compact headers, which save four bytes on average.
-                    bytes += Long.parseLong(row[2]) - 4 * instances;
-                    connections += row[3].endsWith(".http.ClientConnection") ? instances : 0;
+                    bytes += Long.parseLong(row[2]);
+                    owners += OWNERS.stream().anyMatch(row[3]::endsWith) ? instances : 0;
                 }
             }
-            return new Heap(bytes, connections);
+            return new Heap(bytes, owners);
         }
 
         private static String classHistogram() {
