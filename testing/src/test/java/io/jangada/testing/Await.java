@@ -34,12 +34,17 @@ public final class Await {
         until(description, spaced(condition));
     }
 
-    /** Returns a condition that pauses whenever it does not hold, as in {@link #sparingly}. */
+    /** Returns a condition that pauses whenever it does not hold, and longer if it took long. */
     public static BooleanSupplier spaced(BooleanSupplier condition) {
         return () -> {
+            long startNanos = System.nanoTime();
             boolean holds = condition.getAsBoolean();
             if (!holds) {
-                LockSupport.parkNanos(SPARING_POLL_NANOS);
+                LockSupport.parkNanos(
+                        Math.clamp(
+                                System.nanoTime() - startNanos,
+                                SPARING_POLL_NANOS,
+                                4 * SPARING_POLL_NANOS));
             }
             return holds;
         };

@@ -48,5 +48,13 @@ final class ClientsIT {
 
     @Nested
     @Order(7)
+    final class Fsyncs extends FsyncCountCases {}
+
+    @Nested
+    @Order(8)
+    final class BadInput extends BadInputCases {}
+
+    @Nested
+    @Order(9)
     final class WithPatroni extends PatroniCases {}
 }

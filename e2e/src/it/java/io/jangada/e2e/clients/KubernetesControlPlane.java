@@ -49,8 +49,8 @@ public final class KubernetesControlPlane implements AutoCloseable {
     }
 
     /** Starts the control plane on an empty or existing store, and waits until it is ready. */
-    public void start(List<String> endpoints) throws IOException {
-        startApiServer(endpoints, "--etcd-compaction-interval=3s");
+    public void start(List<String> endpoints, String apiServerFlag) throws IOException {
+        startApiServer(endpoints, apiServerFlag);
         run(
                 "kube-controller-manager",
                 "--kubeconfig=" + folder.resolve("config"),

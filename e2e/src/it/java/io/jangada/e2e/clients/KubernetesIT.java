@@ -61,7 +61,7 @@ final class KubernetesIT {
         Tools.assume("kube-apiserver");
         Tools.assume("kubectl");
         kubernetes = new KubernetesControlPlane(folder, CERTIFICATES);
-        kubernetes.start(CLUSTER.endpoints());
+        kubernetes.start(CLUSTER.endpoints(), "--etcd-compaction-interval=3s");
     }
 
     @AfterAll

@@ -11,6 +11,7 @@ import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.testing.Await;
+import io.jangada.testing.Sampling;
 import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
@@ -48,7 +49,7 @@ abstract class LeaseCases {
                         TestProcess.start(
                                 folder.resolve("renewing.log"),
                                 etcdctl("lease", "keep-alive", lease))) {
-            for (int i = 0; i < 2; i++) {
+            for (int i = 0; i < Sampling.count(1, 2); i++) {
                 int leader = CLUSTER.awaitLeader();
                 CLUSTER.kill(leader);
                 long killed = System.nanoTime();

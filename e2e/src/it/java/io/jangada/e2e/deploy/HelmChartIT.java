@@ -8,15 +8,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 
-import io.jangada.client.Client;
 import io.jangada.e2e.clients.KubernetesControlPlane;
 import io.jangada.e2e.deploy.LocalContainers.Container;
 import io.jangada.e2e.support.DiskTempDirFactory;
-import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.e2e.support.TestProcess.ExitResult;
 import io.jangada.testing.Await;
+import io.jangada.testing.EtcdProcess;
+import io.jangada.testing.FreePorts;
 import io.jangada.testing.Tools;
 import io.jangada.testing.tls.TestCertificates;
 
@@ -26,7 +26,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -60,15 +59,8 @@ final class HelmChartIT {
 
     private static final TestCertificates CERTIFICATES = certificates();
 
-    /** The API server's own store. */
-    @RegisterExtension
-    static final EndToEndCluster STORE =
-            EndToEndCluster.secureSingle(
-                    CERTIFICATES.secureFlags("db"),
-                    Client.builder()
-                            .caCertificates(CERTIFICATES.file("ca.crt"))
-                            .certificate(
-                                    CERTIFICATES.file("root.crt"), CERTIFICATES.file("root.key")));
+    /** The API server's own store, which costs less than a JVM. KubernetesIT gives it Jangada. */
+    private static EtcdProcess store;
 
     @TempDir private static Path controlPlaneFolder;
 
@@ -93,14 +85,26 @@ final class HelmChartIT {
     static void startKubernetes() throws IOException {
         List.of("kube-apiserver", "kubectl", "helm").forEach(Tools::assume);
         Tools.require("curl");
+        int port = FreePorts.free();
+        store =
+                EtcdProcess.start(
+                        controlPlaneFolder,
+                        port,
+                        FreePorts.free(),
+                        "--listen-client-urls=https://127.0.0.1:" + port,
+                        "--cert-file=" + CERTIFICATES.file("db.crt"),
+                        "--key-file=" + CERTIFICATES.file("db.key"));
         kubernetes = new KubernetesControlPlane(controlPlaneFolder, CERTIFICATES);
-        kubernetes.start(STORE.endpoints());
+        kubernetes.start(List.of("127.0.0.1:" + port), "--etcd-compaction-interval=0");
     }
 
     @AfterAll
     static void stopKubernetes() {
         if (kubernetes != null) {
             kubernetes.close();
+        }
+        if (store != null) {
+            store.close();
         }
     }
 

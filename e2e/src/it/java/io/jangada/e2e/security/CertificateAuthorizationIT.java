@@ -15,6 +15,7 @@ import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.testing.Await;
+import io.jangada.testing.Tools;
 import io.jangada.testing.tls.TestCertificates;
 
 import org.junit.jupiter.api.BeforeAll;
@@ -62,7 +63,7 @@ final class CertificateAuthorizationIT {
                 "--peer-key-file=" + CERTIFICATES.file("far.key"));
     }
 
-    /** In CI, BadInputIT rejects the peer of another cluster. */
+    /** In CI, BadInputCases rejects the peer of another cluster. */
     @Test
     @Tag("slow")
     void rejectsPeerOfAnotherClusterWithSameCa() {
@@ -131,14 +132,50 @@ final class CertificateAuthorizationIT {
     }
 
     @Test
-    void commandLineAuthenticatesByCertificate() {
-        assertThat(command("root", "auth", "status").out())
-                .matches("Authentication Status: true\nAuthRevision: [1-9]\\d*\n");
-        assertThat(command("bob", "get", "a").out()).contains("permission denied");
+    void thirdPartyClientsAuthenticateByCertificate() {
+        Tools.require("etcdctl");
+        Tools.require("curl");
+        assertThat(run("etcdctl", "root", "put", "a", "b"))
+                .isEqualTo(new TestProcess.ExitResult("OK\n", 0));
+        assertThat(run("etcdctl", "root", "get", "a").out()).isEqualTo("a\nb\n");
+        TestProcess.ExitResult denied = run("etcdctl", "alice", "get", "a");
+        assertThat(denied.status()).isEqualTo(1);
+        assertThat(denied.out()).contains("permission denied");
+        String certificate = CERTIFICATES.file("alice.crt").toString();
+        String key = CERTIFICATES.file("alice.key").toString();
+        assertThat(curl("--cert", certificate, "--key", key)).isZero();
+        assertThat(curl()).as("without a certificate").isNotZero();
+        assertThat(curl("--cert", certificate, "--key", key, "--tls-max", "1.2"))
+                .as("TLS 1.2")
+                .isNotZero();
     }
 
-    private static TestProcess.ExitResult command(String name, String... arguments) {
-        List<String> command = new ArrayList<>(List.of(JangadaCommand.launcher().toString()));
+    private static int curl(String... arguments) {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                "curl",
+                                "--silent",
+                                "--fail",
+                                "--max-time",
+                                "10",
+                                "--cacert",
+                                CERTIFICATES.file("trusted.crt").toString()));
+        command.addAll(List.of(arguments));
+        command.add("https://" + CLUSTER.endpoint(2) + "/version");
+        return TestProcess.run(CLUSTER.directory(), command).status();
+    }
+
+    @Test
+    void commandLineAuthenticatesByCertificate() {
+        String jangada = JangadaCommand.launcher().toString();
+        assertThat(run(jangada, "root", "auth", "status").out())
+                .matches("Authentication Status: true\nAuthRevision: [1-9]\\d*\n");
+        assertThat(run(jangada, "bob", "get", "a").out()).contains("permission denied");
+    }
+
+    private static TestProcess.ExitResult run(String program, String name, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(program));
         command.add("--endpoints=https://" + CLUSTER.endpoint(0));
         command.add("--cacert=" + CERTIFICATES.file("trusted.crt"));
         command.add("--cert=" + CERTIFICATES.file(name + ".crt"));

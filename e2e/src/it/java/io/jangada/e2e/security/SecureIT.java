@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /** Three members under {@code --secure}, where all traffic is authenticated and encrypted. */
-@Tag("long")
+@Tag("slow")
 public final class SecureIT {
     private static final TestCertificates CERTIFICATES = certificates();
     private static final Duration PUT_PAUSE = Duration.ofMillis(10);
@@ -77,7 +77,6 @@ public final class SecureIT {
     @BeforeAll
     static void requireTools() {
         Tools.require("etcdctl");
-        Tools.require("curl");
     }
 
     private static TestProcess.ExitResult etcdctl(String name, String... arguments) {
@@ -93,45 +92,11 @@ public final class SecureIT {
         return TestProcess.run(folder, command);
     }
 
-    private static int curl(String... arguments) {
-        List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                "curl",
-                                "--silent",
-                                "--fail",
-                                "--max-time",
-                                "10",
-                                "--cacert",
-                                CERTIFICATES.file("trusted.crt").toString()));
-        command.addAll(List.of(arguments));
-        command.add("https://" + CLUSTER.endpoint(2) + "/version");
-        return TestProcess.run(folder, command).status();
-    }
-
-    @Test
-    void thirdPartyClientsAuthenticateByCertificate() {
-        assertThat(etcdctl("root", "put", "a", "b"))
-                .isEqualTo(new TestProcess.ExitResult("OK\n", 0));
-        assertThat(etcdctl("root", "get", "a").out()).isEqualTo("a\nb\n");
-        TestProcess.ExitResult denied = etcdctl("alice", "get", "a");
-        assertThat(denied.status()).isEqualTo(1);
-        assertThat(denied.out()).contains("permission denied");
-        String certificate = CERTIFICATES.file("alice.crt").toString();
-        String key = CERTIFICATES.file("alice.key").toString();
-        assertThat(curl("--cert", certificate, "--key", key)).isZero();
-        assertThat(curl()).as("without a certificate").isNotZero();
-        assertThat(curl("--cert", certificate, "--key", key, "--tls-max", "1.2"))
-                .as("TLS 1.2")
-                .isNotZero();
-    }
-
     /**
      * First both CAs are trusted, then all certificates are reissued, and then the old CA is
      * dropped. In CI, SecureRunbooksIT replaces the CA of running members.
      */
     @Test
-    @Tag("slow")
     void rotatesCertificatesAndCaUnderLoad() throws Exception {
         AtomicBoolean stopped = new AtomicBoolean();
         AtomicInteger done = new AtomicInteger();

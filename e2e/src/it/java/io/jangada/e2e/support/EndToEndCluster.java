@@ -324,7 +324,7 @@ public final class EndToEndCluster
     /** Waits until a member serves linearizable reads. */
     public void awaitServing(int i) {
         Client at = probe.pinnedTo(endpoint(i)).withTimeout(PROBE_TIMEOUT);
-        Await.until(
+        Await.sparingly(
                 name(i) + " serves",
                 () -> {
                     try {

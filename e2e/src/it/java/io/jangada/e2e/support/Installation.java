@@ -27,6 +27,7 @@ record Installation(Path java, String classPath, List<String> options, List<Stri
                     List.of(
                             "-XX:+UseCompactObjectHeaders",
                             "-XX:AOTCache=" + lib.resolve("server.aot"),
+                            "-XX:ArchiveRelocationMode=0", // The processes then share its pages.
                             "-Xlog:aot*=off",
                             "-Xlog:cds*=off"));
         } catch (IOException failed) {

@@ -5,6 +5,7 @@ import io.jangada.client.cli.text.CommandConsole;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,6 +31,12 @@ public final class JangadaCommand {
     private static final Installation CURRENT =
             ARCHIVE.map(Installation::ofArchive)
                     .orElseGet(() -> Installation.ofJars(CLONE.resolve("server/target")));
+
+    /** Huge pages save most page faults of a start. This JVM has them where the system does. */
+    private static final List<String> HUGE_PAGES =
+            ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                    .filter("-XX:+UseTransparentHugePages"::equals)
+                    .toList();
 
     private JangadaCommand() {}
 
@@ -84,6 +91,7 @@ public final class JangadaCommand {
                         "-XX:+UnlockDiagnosticVMOptions",
                         "-XX:-AOTRecordTraining",
                         "-XX:-AOTReplayTraining"));
+        command.addAll(HUGE_PAGES);
         command.add("--enable-native-access=ALL-UNNAMED");
         command.add("--sun-misc-unsafe-memory-access=allow");
         command.addAll(files.options());

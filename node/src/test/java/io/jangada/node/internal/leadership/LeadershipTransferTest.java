@@ -225,6 +225,7 @@ class LeadershipTransferTest {
 
     @Test
     void backsOffWhenPriorityTransferFails() {
+        world.all().forEach(member -> member.recorderStalled = true); // It takes most of the time.
         VirtualMember first = world.leader();
         world.priorities.put(other(first).id, 1);
         world.loseTransfers = true;

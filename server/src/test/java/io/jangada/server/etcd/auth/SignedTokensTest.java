@@ -72,6 +72,8 @@ final class SignedTokensTest {
                                 : method.startsWith("Ed") ? "Ed25519" : "RSA");
         if (method.startsWith("ES")) {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
+        } else if (generator.getAlgorithm().equals("RSA")) {
+            generator.initialize(2048);
         }
         KeyPair pair = generator.generateKeyPair();
         Path publicKey = folder.resolve("open.pem");

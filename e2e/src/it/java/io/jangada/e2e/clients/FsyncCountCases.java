@@ -1,4 +1,6 @@
-package io.jangada.e2e.disk;
+package io.jangada.e2e.clients;
+
+import static io.jangada.e2e.clients.ClientsIT.CLUSTER;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,19 +9,14 @@ import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.Strace;
 
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /** Counts fsync calls to check that a majority has synced each write before it is acknowledged. */
-@Tag("long")
-final class FsyncCountIT {
+abstract class FsyncCountCases {
     private static final int PUTS = 100;
-
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
 
     @BeforeAll
     static void requireTools() {

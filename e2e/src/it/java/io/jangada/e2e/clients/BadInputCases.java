@@ -1,4 +1,6 @@
-package io.jangada.e2e.deploy;
+package io.jangada.e2e.clients;
+
+import static io.jangada.e2e.clients.ClientsIT.CLUSTER;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -13,9 +15,7 @@ import io.jangada.e2e.support.TestProcess.ExitResult;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,11 +37,8 @@ import java.util.zip.CRC32C;
  * Bad requests, flags, data directories and bytes on a port get a one-line error and leave the
  * cluster serving.
  */
-@Tag("long")
-final class BadInputIT {
+abstract class BadInputCases {
     private static final int NOT_STARTED = 1;
-
-    @RegisterExtension static final EndToEndCluster CLUSTER = EndToEndCluster.of();
 
     @TempDir private Path folder;
 
