@@ -3,6 +3,9 @@
 # packages do not contain it. It uses the launcher's functions, and its variables root, jdk, client_cache and server_cache.
 # shellcheck disable=SC2154
 
+# How long the server's AOT cache is trained under load.
+training_seconds=20
+
 # The stamp carries the start time of the last build, so a source saved during that build counts as newer.
 # Unlike the -nt of bash 3.2, find compares fractions of a second.
 is_stale() {
@@ -132,7 +135,7 @@ create_server_aot_cache() {
   if (
     unset "${!ETCD_@}"
     "$jdk/bin/java" "${flags[@]}" -XX:-CreateCoredumpOnCrash "-XX:ErrorFile=$1/train.log" \
-      "-XX:AOTCacheOutput=$cache.new" -cp "$(class_path server)" io.jangada.server.Training "$folder" 20
+      "-XX:AOTCacheOutput=$cache.new" -cp "$(class_path server)" io.jangada.server.Training "$folder" "$training_seconds"
   ) >"$1/training.log" 2>&1 </dev/null && [[ -e $cache.new ]]; then
     mv "$cache.new" "$cache"
   else

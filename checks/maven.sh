@@ -54,12 +54,15 @@ core_modules() {
   for module in $(modules); do is_adapter "$module" || echo "$module"; done
 }
 
-# test_modules MODULES OPTION...: Maven tests one module after another, so the adapters, the simulator's modules and the other core
-# modules get a process each.
+# test_modules MODULES OPTION...: Maven tests one module after another, so the server, the other adapters, the simulator's modules
+# and the other core modules get a process each. The slow tests need idle cores, so there the adapters share one.
 test_modules() {
-  local module simulator='' cores='' adapters=''
+  local module simulator='' cores='' adapters='' server=''
+  local -a adapter_goals=(-Dskip.cores surefire:test failsafe:integration-test failsafe:verify)
   for module in $1; do
-    if is_adapter "$module"; then
+    if [[ $module == server && $part == adapters ]]; then
+      server=$module
+    elif is_adapter "$module"; then
       adapters+=" $module"
     elif [[ $module == sim* ]]; then
       simulator+=" $module"
@@ -72,7 +75,8 @@ test_modules() {
   {
     maven_tests "$simulator" -Dskip.adapters surefire:test "$@" >&3 \
       | maven_tests "$cores" -Dskip.adapters surefire:test "$@" >&3 \
-      | maven_tests "$adapters" -Dskip.cores surefire:test failsafe:integration-test failsafe:verify "$@"
+      | maven_tests "$server" "${adapter_goals[@]}" "$@" >&3 \
+      | maven_tests "$adapters" "${adapter_goals[@]}" "$@"
   } 3>&1
 }
 

@@ -14,7 +14,6 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <skipTests>${skip.adapters}</skipTests>
-    <test.forks>${waiting.forks}</test.forks>
     <test.tier>1</test.tier>
   </properties>
   <dependencies>

@@ -13,7 +13,6 @@
   <description>The server's client ports: HTTP, gRPC, the JSON gateway, TLS, admission and the memory budget.</description>
   <properties>
     <skipTests>${skip.adapters}</skipTests>
-    <test.forks>${waiting.forks}</test.forks>
     <test.tier>1</test.tier>
   </properties>
   <dependencies>

@@ -12,7 +12,7 @@ import io.jangada.node.internal.snapshot.SnapshotWorker;
 import java.lang.System.Logger.Level;
 
 /**
- * Carries out what {@link StateReplacement} decides about a damaged state machine. Owned by the
+ * Carries out what {@code StateReplacement} decides about a damaged state machine. Owned by the
  * driver.
  */
 public final class StateRepairer {
