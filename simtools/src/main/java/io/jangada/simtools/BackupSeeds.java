@@ -1,5 +1,6 @@
 package io.jangada.simtools;
 
+import io.jangada.simtools.backup.BackupRun;
 import io.jangada.simtools.backup.BackupSimulation;
 import io.jangada.simtools.storage.RowTally;
 
@@ -14,7 +15,7 @@ final class BackupSeeds {
         Consumer<String> lines = trace ? Main::print : line -> {};
         try (var workers =
                 new ParallelTasks<>(
-                        seed -> BackupSimulation.run(seed, lines),
+                        seed -> BackupRun.play(BackupSimulation::play, seed, lines),
                         first,
                         first + count - 1,
                         threads)) {

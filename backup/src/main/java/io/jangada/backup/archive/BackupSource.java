@@ -1,5 +1,7 @@
 package io.jangada.backup.archive;
 
+import io.jangada.raft.Bytes;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -38,6 +40,11 @@ public interface BackupSource {
 
     /** The incarnations of this member and of its peers, as far as it knows them. */
     List<Long> memberIncarnations();
+
+    /**
+     * Returns the {@link ChangeSpool#encodeLineage} of each peer that responds within a short wait.
+     */
+    List<Bytes> fetchPeerLineages();
 
     boolean isLeader();
 

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -239,8 +238,9 @@ public final class BackupUploader implements Part, AutoCloseable {
         TimelineWriter previous = writer;
         TimelineSelector.Selected selected =
                 new TimelineSelector(target, source, spool, previous).find(isLeader);
-        if (selected == null && isLeader) {
-            Timeline timeline = emptyTimeline(previous);
+        boolean isNew = selected == null && isLeader;
+        if (isNew) {
+            Timeline timeline = emptyTimeline();
             selected =
                     new TimelineSelector.Selected(
                             TimelineTail.ofNew(timeline), Continuation.NEEDS_FULL);
@@ -253,7 +253,7 @@ public final class BackupUploader implements Part, AutoCloseable {
             return;
         }
         writer = new TimelineWriter(selected.tail(), source, spool);
-        spool.lineage().choose(selected.tail().timeline());
+        spool.lineage().choose(selected.tail().timeline(), isNew);
         if (selected.continuation() == Continuation.NEEDS_FULL) {
             jobs.requestFull();
         }
@@ -270,15 +270,19 @@ public final class BackupUploader implements Part, AutoCloseable {
         }
     }
 
-    private Timeline emptyTimeline(@Nullable TimelineWriter previous) throws IOException {
-        // A hash may have been written since the target was emptied, and would stay as a timeline.
-        if (previous != null && TimelineTail.read(previous.timeline(), spool.lineage()) == null) {
-            return previous.timeline();
+    private Timeline emptyTimeline() throws IOException {
+        TimelineMark mark = spool.lineage().mark();
+        if (mark.isChosenFor(source.clusterId())) {
+            // The target does not list it, but a write to it may be in flight.
+            return Timeline.inside(target, mark.name());
         }
-        Instant created = environment.wallClock().instant();
+        String suffix =
+                mark.awaitsTimeline()
+                        ? mark.name()
+                        : Timeline.suffix(environment.random().getAsInt());
         Timeline timeline =
                 Timeline.create(
-                        target, source.clusterId(), created, environment.random().getAsInt());
+                        target, source.clusterId(), environment.wallClock().instant(), suffix);
         LOG.log(Level.INFO, "the continuous backup starts the timeline " + timeline);
         return timeline;
     }

@@ -75,7 +75,7 @@ public final class ChangeSpool implements AutoCloseable {
             long storedIndex,
             InstantSource wallClock) {
         this.disk = disk;
-        this.lineage = new Lineage(disk);
+        this.lineage = new Lineage(disk, wallClock);
         this.clusterId = clusterId;
         this.bytesMax = bytesMax;
         this.wallClock = wallClock;
@@ -269,8 +269,8 @@ public final class ChangeSpool implements AutoCloseable {
      * Tells a spool that is not open that its member's log is about to lose entries. The member
      * then continues no timeline without new proof.
      */
-    public static void markRewritten(SpoolDisk disk) throws IOException {
-        new Lineage(disk).markRewritten();
+    public static void markRewritten(SpoolDisk disk, InstantSource wallClock) throws IOException {
+        new Lineage(disk, wallClock).markRewritten();
         deleteFiles(disk);
     }
 
@@ -290,6 +290,13 @@ public final class ChangeSpool implements AutoCloseable {
 
     Coverage coverage() {
         return coverage;
+    }
+
+    /**
+     * The response to a peer's {@link BackupSource#fetchPeerLineages}. Any thread; never blocks.
+     */
+    public Bytes encodeLineage() {
+        return lineage.encode();
     }
 
     Lineage lineage() {

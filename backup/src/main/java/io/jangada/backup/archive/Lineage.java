@@ -2,48 +2,88 @@ package io.jangada.backup.archive;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.jangada.raft.Bytes;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger.Level;
+import java.time.InstantSource;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedSet;
 
 /**
- * What a member knows about its history when its spool proves nothing: the members that it has met,
- * and the timeline that it chose last. The file has the timeline in its first line, and one
- * incarnation in each further one. Thread-safe.
+ * What a member knows about its history when its spool proves nothing: the incarnations that have
+ * taken part in it, and its {@link TimelineMark}. The file and the response to a peer have the mark
+ * in their first line, and one incarnation in each further one. Thread-safe.
  */
 final class Lineage {
     private static final System.Logger LOG = System.getLogger(Lineage.class.getName());
+
     private static final String FILE = "lineage";
     private static final int FILE_BYTES_MAX = 8 << 10;
     private static final int INCARNATIONS_MAX = 256;
 
-    private static final String REWRITTEN = "rewritten";
-
     private final SpoolDisk disk;
+    private final InstantSource wallClock;
+    private final long rewritesAtStart;
     private final SequencedSet<Long> incarnations = new LinkedHashSet<>();
-    private String chosen = "";
-    private boolean hasChosenSinceStart;
+    private TimelineMark mark = TimelineMark.NONE;
+    private boolean hasStartedTimeline;
+    private String saved = "";
+    private boolean isSaveFailing;
 
-    Lineage(SpoolDisk disk) {
+    /** Read without the lock, which is held during an fsync. */
+    private volatile String text;
+
+    Lineage(SpoolDisk disk, InstantSource wallClock) {
         this.disk = disk;
+        this.wallClock = wallClock;
         try {
             if (disk.list().contains(FILE)) {
-                load();
+                try (InputStream in = disk.read(FILE)) {
+                    saved = new String(in.readNBytes(FILE_BYTES_MAX), UTF_8);
+                }
+                merge(saved);
             }
-        } catch (IOException | NumberFormatException _) {
-            chosen = REWRITTEN; // That is what the file may have said.
+        } catch (IOException | IllegalArgumentException _) {
+            raiseMark(0); // The file may have noted a rewrite. A peer's choice overrides this.
+        }
+        rewritesAtStart = mark.rewrites();
+        text = format();
+    }
+
+    /** Changes nothing if it throws. */
+    private void merge(String other) {
+        List<Long> known =
+                other.lines()
+                        .skip(1)
+                        .limit(INCARNATIONS_MAX)
+                        .map(id -> Long.parseUnsignedLong(id, 16))
+                        .toList();
+        mark = mark.max(TimelineMark.parse(other.lines().findFirst().orElse("")));
+        for (long id : known.reversed()) {
+            if (incarnations.size() < INCARNATIONS_MAX && !incarnations.contains(id)) {
+                incarnations.addFirst(id);
+            }
         }
     }
 
-    private void load() throws IOException {
-        try (InputStream in = disk.read(FILE)) {
-            String text = new String(in.readNBytes(FILE_BYTES_MAX), UTF_8);
-            chosen = text.lines().findFirst().orElse(REWRITTEN);
-            text.lines().skip(1).forEach(id -> incarnations.add(Long.parseUnsignedLong(id, 16)));
+    Bytes encode() {
+        return Bytes.utf8(text);
+    }
+
+    /** Adds what the peers know. */
+    synchronized void learn(List<Bytes> responses) {
+        for (Bytes response : responses) {
+            try {
+                merge(response.text());
+            } catch (IllegalArgumentException _) {
+                // A leader of an older release sends an empty response.
+            }
         }
+        trySave();
     }
 
     synchronized void addMembers(List<Long> members) {
@@ -56,50 +96,73 @@ final class Lineage {
         }
     }
 
-    synchronized boolean hasMet(long incarnation) {
+    synchronized boolean includes(long incarnation) {
         return incarnations.contains(incarnation);
     }
 
-    synchronized void choose(Timeline timeline) {
-        hasChosenSinceStart = true;
-        if (!isChosen(timeline)) {
-            chosen = timeline.name();
+    synchronized TimelineMark mark() {
+        return mark;
+    }
+
+    synchronized void choose(Timeline timeline, boolean isNew) {
+        hasStartedTimeline |= isNew;
+        mark = new TimelineMark(mark.rewrites(), timeline.name());
+        trySave();
+    }
+
+    /** Notes that the timeline holds another history. */
+    synchronized void leave(Timeline timeline) {
+        if (!mark.hasLeft(timeline)) {
+            raiseMark(mark.rewrites() + 1);
             trySave();
         }
     }
 
-    synchronized boolean isChosen(Timeline timeline) {
-        return chosen.equals(timeline.name());
-    }
-
-    /** Whether the timeline may hold a history that this member has left. */
-    synchronized boolean hasLeft(Timeline timeline) {
-        return chosen.equals(REWRITTEN)
-                || (chosen.startsWith("%016x".formatted(timeline.clusterId()))
-                        && timeline.name().compareTo(chosen) < 0);
-    }
-
-    /** A log is rewritten only between two runs, so a choice of this run stands. */
+    /** A log is rewritten only between two runs, so all members that notice it count it once. */
     synchronized void markRewritten() throws IOException {
-        if (!hasChosenSinceStart) {
-            chosen = REWRITTEN;
+        if (!hasStartedTimeline) {
+            raiseMark(rewritesAtStart + 1);
             save();
+        }
+    }
+
+    /** The suffix only has to differ from those of this cluster's other timelines. */
+    private void raiseMark(long rewrites) {
+        mark =
+                mark.max(
+                        TimelineMark.ofRewrite(
+                                rewrites, Objects.hash(rewrites, wallClock.millis())));
+    }
+
+    synchronized void retrySave() {
+        if (!text.equals(saved)) {
+            trySave();
         }
     }
 
     private void trySave() {
         try {
             save();
+            isSaveFailing = false;
         } catch (IOException failed) {
             LOG.log(
-                    Level.WARNING,
+                    isSaveFailing ? Level.DEBUG : Level.WARNING,
                     "cannot write %s/%s: %s".formatted(disk, FILE, failed.getMessage()));
+            isSaveFailing = true;
         }
     }
 
     private void save() throws IOException {
-        StringBuilder text = new StringBuilder(chosen).append('\n');
-        incarnations.forEach(id -> text.append(Long.toHexString(id)).append('\n'));
-        disk.replace(FILE, text.toString().getBytes(UTF_8));
+        text = format();
+        if (!text.equals(saved)) {
+            disk.replace(FILE, text.getBytes(UTF_8));
+            saved = text;
+        }
+    }
+
+    private String format() {
+        StringBuilder lines = new StringBuilder().append(mark).append('\n');
+        incarnations.forEach(id -> lines.append(Long.toHexString(id)).append('\n'));
+        return lines.toString();
     }
 }

@@ -24,14 +24,13 @@ import java.util.regex.Pattern;
  * @param prefix the folder with a slash; empty if the target is the timeline itself
  */
 public record Timeline(BackupTarget target, String name, String prefix) {
-    private static final Pattern NAME =
-            Pattern.compile("\\p{XDigit}{16}-\\d{8}T\\d{6}Z-\\p{XDigit}{8}");
+    static final Pattern NAME = Pattern.compile("\\p{XDigit}{16}-\\d{8}T\\d{6}Z-\\p{XDigit}{8}");
     private static final DateTimeFormatter CREATED =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
 
     /** The new timeline sorts after the existing ones, whatever the clock says. */
-    static Timeline create(BackupTarget target, long clusterId, Instant now, int random)
+    static Timeline create(BackupTarget target, long clusterId, Instant now, String suffix)
             throws IOException {
         Instant created = now;
         for (Timeline other : findInside(target)) {
@@ -43,8 +42,21 @@ public record Timeline(BackupTarget target, String name, String prefix) {
                 // No member has created that folder.
             }
         }
-        String name = "%016x-%s-%08x".formatted(clusterId, CREATED.format(created), random);
+        String name = "%016x-%s-%s".formatted(clusterId, CREATED.format(created), suffix);
+        return inside(target, name);
+    }
+
+    static Timeline inside(BackupTarget target, String name) {
         return new Timeline(target, name, name + "/");
+    }
+
+    static String suffix(int random) {
+        return "%08x".formatted(random);
+    }
+
+    /** The part of a name that orders timelines by their creation. */
+    static String sortKey(String name) {
+        return name.substring(16);
     }
 
     /** Returns the timelines in {@code target}, oldest first, or the one that it is itself. */
@@ -63,10 +75,10 @@ public record Timeline(BackupTarget target, String name, String prefix) {
                 "",
                 name -> {
                     if (NAME.matcher(name).matches()) {
-                        found.add(new Timeline(target, name, name + "/"));
+                        found.add(inside(target, name));
                     }
                 });
-        found.sort(Comparator.comparing(timeline -> timeline.name.substring(16)));
+        found.sort(Comparator.comparing(timeline -> sortKey(timeline.name)));
         return found;
     }
 

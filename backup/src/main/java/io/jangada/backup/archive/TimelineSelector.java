@@ -3,6 +3,7 @@ package io.jangada.backup.archive;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.Objects;
 
 /**
  * Finds the timeline that holds this cluster's own history.
@@ -31,6 +32,7 @@ record TimelineSelector(
 
     /** Returns null if no timeline is this cluster's. */
     @Nullable Selected find(boolean isLeader) throws IOException {
+        spool.lineage().learn(source.fetchPeerLineages());
         Selected found = findListed(isLeader);
         if (!isLeader || (found != null && found.tail().full() != null)) {
             return found;
@@ -43,7 +45,7 @@ record TimelineSelector(
     private @Nullable Selected findListed(boolean isLeader) throws IOException {
         Lineage lineage = spool.lineage();
         Selected unproven = null;
-        boolean isNewest = true;
+        Timeline newest = null;
         for (Timeline timeline : Timeline.findInside(target).reversed()) {
             TimelineTail tail =
                     timeline.clusterId() == source.clusterId()
@@ -66,14 +68,19 @@ record TimelineSelector(
                 TimelineKeyCheck.run(timeline);
                 return new Selected(tail, Continuation.PROVEN);
             }
-            if (match == HistoryMatch.UNPROVEN && isNewest && !lineage.hasLeft(timeline)) {
+            if (match == HistoryMatch.UNPROVEN
+                    && newest == null
+                    && !lineage.mark().hasLeft(timeline)) {
                 TimelineKeyCheck.run(timeline);
                 unproven = new Selected(tail, Continuation.NEEDS_FULL);
             }
-            if (!isLeader || lineage.isChosen(timeline)) {
+            newest = Objects.requireNonNullElse(newest, timeline);
+            if (!isLeader || lineage.mark().names(timeline)) {
                 break;
             }
-            isNewest = false;
+        }
+        if (isLeader && unproven == null && newest != null) {
+            lineage.leave(newest);
         }
         return unproven;
     }

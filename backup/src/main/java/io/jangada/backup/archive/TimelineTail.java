@@ -30,10 +30,10 @@ record TimelineTail(
         return new TimelineTail(timeline, null, null, 0, START, List.of());
     }
 
-    /** Returns null unless a member that {@code lineage} knows has written to the timeline. */
+    /** Returns null unless {@code lineage} names the timeline or one of its writers. */
     static @Nullable TimelineTail read(Timeline timeline, Lineage lineage) throws IOException {
         List<FullBackup> fulls = timeline.fullBackups();
-        boolean byMember = fulls.stream().anyMatch(each -> lineage.hasMet(each.writer()));
+        boolean byMember = fulls.stream().anyMatch(each -> lineage.includes(each.writer()));
         FullBackup full = fulls.isEmpty() ? null : fulls.getLast();
         Moment newest = full == null ? null : full.moment();
         Moment end = START;
@@ -41,7 +41,7 @@ record TimelineTail(
         Deque<ChangeFile> lastFiles = new ArrayDeque<>();
         ChangeListing listing = new ChangeListing(timeline, firstFolder(fulls), 0);
         for (ChangeFile file = listing.next(); file != null; file = listing.next()) {
-            byMember |= lineage.hasMet(file.writer());
+            byMember |= lineage.includes(file.writer());
             if (newest != null && file.continues(newest.index())) {
                 newest = file.last();
                 files++;
@@ -55,7 +55,7 @@ record TimelineTail(
             }
         }
         end = newest != null && newest.index() > end.index() ? newest : end;
-        return byMember
+        return byMember || lineage.mark().names(timeline)
                 ? new TimelineTail(timeline, full, newest, files, end, List.copyOf(lastFiles))
                 : null;
     }

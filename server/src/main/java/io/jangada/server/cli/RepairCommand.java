@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.concurrent.Callable;
 
 /**
@@ -197,7 +198,7 @@ public final class RepairCommand implements Callable<Integer> {
         try (Disk disk = FileDisk.open(directory.resolve("member"))) {
             SpoolDirectory spool = SpoolDirectory.in(directory);
             if (spool.exists()) {
-                ChangeSpool.markRewritten(spool);
+                ChangeSpool.markRewritten(spool, InstantSource.system());
             }
             Repair.Plan done =
                     Repair.carryOut(

@@ -2,7 +2,9 @@ package io.jangada.server.member;
 
 import io.jangada.backup.archive.BackupStatus;
 import io.jangada.backup.archive.BackupUploader;
+import io.jangada.backup.archive.CatchUpProbe;
 import io.jangada.backup.archive.ChangeSpool;
+import io.jangada.backup.archive.LineageExchange;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.node.Part;
 import io.jangada.server.config.ContinuousBackupConfig;
@@ -81,7 +83,10 @@ final class ContinuousBackup implements AutoCloseable {
         limitSlot.start(source.snapshotLimit(limitSlot::wake));
         background
                 .newSlot("the backup's catch-up probe")
-                .start(new CatchUpProbe(source.node(), spool, InstantSource.system()));
+                .start(new CatchUpProbe(source.node()::read, spool, InstantSource.system()));
+        background
+                .newBlockingSlot("the backup's lineage exchange")
+                .start(new LineageExchange(source, spool, source.clock()));
         background.newBlockingSlot("the continuous backup").start(uploader);
         background.newBlockingSlot("the backup's upkeep").start(uploader.upkeep());
     }

@@ -126,7 +126,9 @@ final class MemberServices implements AutoCloseable {
                         Duration.ofMillis(config.electionMillis()));
         PeerReports peerReports =
                 new PeerReports(replica, transport::ask, state.clock::now, this::backupStatus);
-        transport.setRequestHandler(peerReports.answerBefore(leaseRenewals::handlePeerRequest));
+        transport.setRequestHandler(
+                peerReports.answerBefore(
+                        LineageRpc.answerBefore(state.spool, leaseRenewals::handlePeerRequest)));
         tracing = config.tracing() == null ? null : new Tracing(config.tracing());
         services = services(config, host, timeout);
         backup = ContinuousBackup.of(config, host, state, replica, () -> ready);

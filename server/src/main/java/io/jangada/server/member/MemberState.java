@@ -1,5 +1,6 @@
 package io.jangada.server.member;
 
+import io.jangada.backup.archive.ChangeRecorder;
 import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.backup.archive.SpoolDirectory;
 import io.jangada.database.DurableDatabase;
@@ -11,6 +12,7 @@ import io.jangada.node.Clock;
 import io.jangada.node.Node;
 import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
+import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.ContinuousBackupConfig;
 import io.jangada.server.config.ServerConfig;
@@ -76,6 +78,24 @@ final class MemberState {
         }
     }
 
+    private record RecordingListener(ChangeRecorder recorder)
+            implements ServerStateMachine.ApplyListener {
+        @Override
+        public void commandApplied(long index, Bytes command, Result result) {
+            recorder.commandApplied(index, command);
+        }
+
+        @Override
+        public void committing(long index) {
+            recorder.committing(index);
+        }
+
+        @Override
+        public void storeRestored() {
+            recorder.storeRestored();
+        }
+    }
+
     MemberState(
             ServerConfig config,
             StoreDirectory store,
@@ -132,7 +152,10 @@ final class MemberState {
                         },
                         spool == null
                                 ? List.of(events)
-                                : List.of(events, new ChangeRecorder(database, spool)));
+                                : List.of(
+                                        events,
+                                        new RecordingListener(
+                                                new ChangeRecorder(database, spool))));
         machine.beforeRestoreIntoMemory(heap.legacy()::beforeRestore);
         timeline = new ClusterEventHistory(self, InstantSource.system());
         machine.setSnapshotListener(timeline);

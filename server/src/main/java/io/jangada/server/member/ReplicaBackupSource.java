@@ -120,6 +120,11 @@ final class ReplicaBackupSource implements BackupSource {
                 .toList();
     }
 
+    @Override
+    public List<Bytes> fetchPeerLineages() {
+        return LineageRpc.askAll(replica, host.transport());
+    }
+
     /** The first leader of a cluster moves its store to disk before it is ready. */
     @Override
     public boolean isLeader() {

@@ -2,23 +2,8 @@ package io.jangada.simtools.backup;
 
 import io.jangada.backup.archive.BackupUploader;
 import io.jangada.backup.archive.Downloads;
-import io.jangada.backup.archive.Moment;
-import io.jangada.backup.archive.Replay;
 import io.jangada.backup.archive.RestorePoint;
 import io.jangada.backup.archive.Timeline;
-import io.jangada.database.Commands;
-import io.jangada.database.DurableDatabase;
-import io.jangada.database.StoreImage;
-import io.jangada.kv.Command;
-import io.jangada.kv.Compact;
-import io.jangada.kv.DeleteRange;
-import io.jangada.kv.Key;
-import io.jangada.kv.LeaseGrant;
-import io.jangada.kv.Put;
-import io.jangada.kv.Span;
-import io.jangada.kv.Value;
-import io.jangada.kv.auth.AuthCommand;
-import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 
@@ -34,8 +19,6 @@ import java.util.List;
 /** Members that back one {@link CommittedLog} up, on one thread and in steps of a second. */
 final class BackupCluster {
     private static final long START_MILLIS = 1_900_000_000_000L;
-
-    record Restored(Moment moment, String hash, int matchedHashes) {}
 
     final MemoryTarget target;
     final BackupUploader.Schedule schedule;
@@ -90,35 +73,17 @@ final class BackupCluster {
 
     private void commit(Bytes command) {
         if (leader != null) {
-            log.append(command, now().toEpochMilli());
+            log.append(command, now());
             members.forEach(BackupMember::catchUp);
         }
     }
 
     void put(String key, String value) {
-        commit(encode(Put.of(Key.of(key), Value.of(value))));
+        commit(BackupLoad.put(key, value));
     }
 
-    private static Bytes encode(Command command) {
-        return Commands.encode(command, 1 << 30);
-    }
-
-    /** Commits a command of any kind. Some are refused, which a replay must repeat. */
     void commitRandom() {
-        Key key = Key.of("k" + choice.below(12));
-        long lease = choice.below(4);
-        Value value = Value.of("v".repeat(choice.below(200)));
-        commit(
-                switch (choice.below(12)) {
-                    case 0 -> encode(DeleteRange.of(Span.from(key)));
-                    case 1 -> encode(new Compact(revision() - choice.below(3)));
-                    case 2 -> encode(new LeaseGrant(1 + lease, 60));
-                    case 3 -> Commands.encode(new AuthCommand.AddRole("r" + lease));
-                    case 4 -> Commands.encode(new AuthCommand.AddUser("u" + lease, "hash"));
-                    case 5 -> Commands.encode(new AuthCommand.DeleteUser("u" + lease));
-                    case 6 -> Bytes.EMPTY;
-                    default -> encode(new Put(key, value, lease, false, false, false));
-                });
+        commit(choice.happens(0.1) ? Bytes.EMPTY : BackupLoad.draw(choice, revision()));
     }
 
     void elect(BackupMember member) {
@@ -145,14 +110,7 @@ final class BackupCluster {
         elapsedMillis += time.toMillis();
     }
 
-    Restored replay(Timeline timeline, RestorePoint point) throws IOException {
-        try (DurableDatabase restored = new DurableDatabase(new MemoryEngineDirectory(), 1 << 20)) {
-            restored.open();
-            Replay.Result result =
-                    new Replay(timeline, point, restored, warnings::add).run(downloads);
-            try (StoreImage store = result.snapshot()) {
-                return new Restored(result.moment(), CommittedLog.hash(store), result.hashes());
-            }
-        }
+    RestoredStore replay(Timeline timeline, RestorePoint point) throws IOException {
+        return RestoredStore.replay(timeline, point, downloads, warnings::add);
     }
 }

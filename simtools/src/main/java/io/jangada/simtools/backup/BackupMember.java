@@ -1,19 +1,14 @@
 package io.jangada.simtools.backup;
 
-import io.jangada.backup.StoreBackupHeader;
 import io.jangada.backup.archive.BackupSource;
 import io.jangada.backup.archive.BackupUploader;
 import io.jangada.backup.archive.ChangeSpool;
-import io.jangada.backup.archive.HashFile;
-import io.jangada.database.DurableDatabase;
-import io.jangada.database.StoreImage;
-import io.jangada.embedded.internal.backup.BackupWriter;
+import io.jangada.backup.archive.LineageExchange;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.Snapshot;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.io.OutputStream;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -35,6 +30,7 @@ final class BackupMember implements BackupSource {
     private final long incarnation;
     private final Queue<Runnable> jobs = new ArrayDeque<>();
     private ChangeSpool spool;
+    private LineageExchange exchange;
 
     BackupMember(BackupCluster cluster, long applied) {
         this.cluster = cluster;
@@ -66,6 +62,7 @@ final class BackupMember implements BackupSource {
                                 this::wallClock,
                                 () -> (int) cluster.choice.bits(),
                                 jobs::add));
+        exchange = new LineageExchange(this, spool, cluster::nanos);
         isUp = true;
     }
 
@@ -85,7 +82,10 @@ final class BackupMember implements BackupSource {
 
     void turn() {
         catchUp();
-        while (isUp && uploader.turn()) {}
+        if (isUp) {
+            exchange.turn();
+            while (uploader.turn()) {}
+        }
     }
 
     void runJobs() {
@@ -102,12 +102,13 @@ final class BackupMember implements BackupSource {
             return;
         }
         while (applied < cluster.log.lastIndex()) {
-            CommittedLog.Entry entry = cluster.log.get(++applied);
-            if (!entry.command().isEmpty()) {
-                spool.append(applied, entry.moment().revision(), entry.command());
+            long revision = cluster.log.get(++applied).moment().revision();
+            Bytes command = cluster.log.commands.get((int) applied);
+            if (!command.isEmpty()) {
+                spool.append(applied, revision, command);
             }
             if (cluster.choice.happens(0.3)) {
-                spool.commit(applied, entry.moment().revision());
+                spool.commit(applied, revision);
             }
         }
         spool.commit(applied, cluster.revision());
@@ -136,6 +137,14 @@ final class BackupMember implements BackupSource {
     }
 
     @Override
+    public List<Bytes> fetchPeerLineages() {
+        return cluster.members.stream()
+                .filter(peer -> peer.isUp && !peer.isIsolated && !isIsolated)
+                .map(peer -> peer.spool.encodeLineage())
+                .toList();
+    }
+
+    @Override
     public boolean isLeader() {
         return equals(cluster.leader);
     }
@@ -160,70 +169,10 @@ final class BackupMember implements BackupSource {
     public Snapshot takeSnapshot() {
         catchUp();
         cluster.openSnapshots++;
-        return new HeldSnapshot();
-    }
-
-    private final class HeldSnapshot implements Snapshot {
-        private final long index = applied;
-        private final StoreImage store = cluster.log.database.snapshot();
-        private boolean closed;
-
-        @Override
-        public long index() {
-            return index;
-        }
-
-        @Override
-        public long revision() {
-            return store.revision();
-        }
-
-        @Override
-        public long measure() throws IOException {
-            return header().fileBytes();
-        }
-
-        @Override
-        public void writeTo(OutputStream out) throws IOException {
-            BackupWriter.write(header(), reopen(), out);
-        }
-
-        @Override
-        public byte[] hash() throws IOException {
-            return HashFile.hash(reopen(), () -> {});
-        }
-
-        private StoreBackupHeader header() throws IOException {
-            StoreImage image = reopen();
-            long bytes = 0;
-            for (Bytes piece = image.next(); piece != null; piece = image.next()) {
-                bytes += piece.size();
-            }
-            return new StoreBackupHeader(
-                    clusterId(),
-                    image.revision(),
-                    image.compactRevision(),
-                    image.keys(),
-                    bytes,
-                    index,
-                    "3.6.0",
-                    DurableDatabase.ENGINE_CLUSTER_VERSION);
-        }
-
-        private StoreImage reopen() throws IOException {
-            if (closed) {
-                throw new IOException("the snapshot is closed");
-            }
-            return store.reopen();
-        }
-
-        @Override
-        public void close() {
-            if (!closed) {
-                closed = true;
-                cluster.openSnapshots--;
-                store.close();
-            }
-        }
+        return new HeldSnapshot(
+                clusterId(),
+                applied,
+                cluster.log.database.snapshot(),
+                () -> cluster.openSnapshots--);
     }
 }

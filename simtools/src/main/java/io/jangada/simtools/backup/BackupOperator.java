@@ -176,9 +176,16 @@ final class BackupOperator {
     }
 
     void runProcedure() throws IOException {
-        BackupMember leader = settle();
-        oracle.checkRestores(oracle.currentTimeline());
         Procedure procedure = any(List.of(Procedure.values()));
+        boolean isCurrent = procedure == Procedure.STOP_ALL || choice.happens(0.4);
+        if (isCurrent) {
+            settle();
+            oracle.checkRestores(oracle.timelineOf(cluster.log));
+        } else {
+            cluster.members.forEach(this::recover);
+            cluster.run(1);
+        }
+        BackupMember leader = Objects.requireNonNull(cluster.leader);
         onEvent.accept(procedure);
         switch (procedure) {
             case STOP_ALL -> stopAll(leader);
@@ -187,20 +194,24 @@ final class BackupOperator {
             case REPAIR -> {
                 keepOnly(leader);
                 cutPower(leader);
-                ChangeSpool.markRewritten(leader.disk);
+                ChangeSpool.markRewritten(leader.disk, cluster::now);
                 fork(
                         cluster.log.clusterId,
                         Math.max(0, cluster.log.lastIndex() - 1 - choice.below(8)));
                 if (choice.happens(0.5)) {
                     recover(leader);
+                    leader.disk.isFull = choice.happens(0.5);
                     write(80); // A small spool then has nothing left to compare.
+                    if (choice.happens(0.5)) {
+                        replace(List.of(leader), 1);
+                    }
                 }
             }
             case LOST_LOG_END -> {
                 keepOnly(leader);
-                rewriteUnannounced(/* rollsSpoolsBack= */ false);
+                rewriteUnannounced(isCurrent, /* rollsSpoolsBack= */ false);
             }
-            case ROLLBACK -> rewriteUnannounced(/* rollsSpoolsBack= */ true);
+            case ROLLBACK -> rewriteUnannounced(isCurrent, /* rollsSpoolsBack= */ true);
             case RESTORE -> {
                 cluster.members.clear();
                 cluster.leader = null;
@@ -225,7 +236,7 @@ final class BackupOperator {
     private void fork(long clusterId, long index) {
         cluster.log = cluster.log.fork(clusterId, index);
         cluster.skip(Duration.ofSeconds(5));
-        boolean isTargetDown = choice.happens(0.5);
+        boolean isTargetDown = choice.happens(0.7);
         target.fails = name -> isTargetDown;
     }
 
@@ -247,7 +258,7 @@ final class BackupOperator {
                     "a member stops silently with unsaved changes");
         }
         target.heal();
-        Moment last = TimelineReport.list(oracle.currentTimeline()).spans().getLast().last();
+        Moment last = TimelineReport.list(oracle.timelineOf(cluster.log)).spans().getLast().last();
         require(
                 isTargetDown || last.index() >= acknowledged,
                 "BK4",
@@ -256,7 +267,7 @@ final class BackupOperator {
 
     /** Adds members with empty volumes, and then removes others. */
     private void replace(List<BackupMember> removed, int added) {
-        boolean isTargetDown = choice.happens(0.5);
+        boolean isTargetDown = choice.happens(0.7);
         target.fails = name -> isTargetDown;
         for (int i = 0; i < added; i++) {
             cluster.addMember(choice.happens(0.5) ? cluster.log.lastIndex() : 0);
@@ -268,7 +279,7 @@ final class BackupOperator {
     }
 
     /** The new history differs in one command only, and overtakes the old one during an outage. */
-    private void rewriteUnannounced(boolean rollsSpoolsBack) {
+    private void rewriteUnannounced(boolean isCurrent, boolean rollsSpoolsBack) {
         cluster.members.forEach(BackupMember::kill);
         long index = cluster.log.lastIndex();
         List<MemorySpoolDisk> images =
@@ -278,9 +289,18 @@ final class BackupOperator {
         for (int i = 0; rollsSpoolsBack && i < images.size(); i++) {
             cluster.members.get(i).disk = images.get(i);
         }
-        fork(cluster.log.clusterId, index);
+        CommittedLog replaced = cluster.log;
+        fork(replaced.clusterId, index);
+        boolean overrunsSpools = choice.happens(0.5);
+        if (!isCurrent || (rollsSpoolsBack && overrunsSpools)) {
+            cluster.log.replacedUnnoticed = replaced;
+        }
         restartAndPut("kept");
-        settle();
+        if (overrunsSpools) {
+            write(80);
+        } else {
+            settle();
+        }
     }
 
     private void restartAndPut(String key) {

@@ -2,45 +2,78 @@ package io.jangada.simtools.backup;
 
 import static io.jangada.simtools.backup.BackupViolation.require;
 
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.backup.archive.Downloads;
 import io.jangada.backup.archive.Moment;
 import io.jangada.backup.archive.RestorePoint;
 import io.jangada.backup.archive.Timeline;
 import io.jangada.backup.archive.TimelineReport;
 import io.jangada.backup.archive.TimelineReport.Span;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.chance.KeyedRandom;
 import io.jangada.simtools.storage.RowTally;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Compares a target with the histories that were written to it: BK1 to BK3 of docs/rules.md. */
-final class BackupOracle {
+public final class BackupOracle {
     private static final Pattern MOMENT =
             Pattern.compile("(\\d{19})-r\\d+-t(\\d+)-\\p{XDigit}+\\.(db|log)$");
 
     /** The documented precision of a restore by time. */
     private static final Duration TOLERANCE = Duration.ofSeconds(3);
 
-    private final BackupCluster cluster;
-    private final MemoryTarget target;
+    private final BackupRun run;
     private final RowTally tally;
+    private final Choice choice;
+    private final Downloads downloads;
+    private final MemoryTarget target;
+    private final Duration retention;
+    private final InstantSource trueClock;
     private final Instant start;
-    private final Map<String, CommittedLog> histories = new TreeMap<>();
 
-    BackupOracle(BackupCluster cluster, RowTally tally) {
-        this.cluster = cluster;
-        this.target = cluster.target;
-        this.tally = tally;
-        this.start = cluster.now();
+    /** For each timeline, the history that has written it from an index on. */
+    private final Map<String, TreeMap<Long, RecordedHistory>> histories = new TreeMap<>();
+
+    /**
+     * @param caller supplies the history of the member that is calling the target
+     */
+    public BackupOracle(
+            BackupRun run,
+            MemoryTarget target,
+            Duration retention,
+            InstantSource trueClock,
+            Supplier<RecordedHistory> caller) {
+        this.run = run;
+        this.tally = run.tally();
+        this.choice = KeyedRandom.of(run.seed(), "oracle", 0);
+        this.downloads = new Downloads(run.scratchFile(), Runnable::run, line -> {});
+        this.target = target;
+        this.retention = retention;
+        this.trueClock = trueClock;
+        this.start = trueClock.instant();
+        target.onWrite = file -> checkWrite(file, caller.get());
+        target.onDelete = file -> checkDeletion(file, caller.get());
     }
 
-    private static String timelineOf(String file) {
+    public void trace(String event) {
+        run.trace()
+                .accept(Duration.between(start, trueClock.instant()).toMillis() + " ms: " + event);
+    }
+
+    private static String folderOf(String file) {
         return file.substring(0, file.indexOf('/'));
     }
 
@@ -53,28 +86,52 @@ final class BackupOracle {
                                 Long.parseLong(parts.group(1)), 0, Long.parseLong(parts.group(2))));
     }
 
-    void onWrite(String file) {
-        if (!file.startsWith(".")) {
-            CommittedLog known = histories.get(timelineOf(file));
-            require(
-                    known != null || !histories.containsValue(cluster.log),
-                    "BK2",
-                    file + " begins a second timeline of one history");
-            require(
-                    known == null || known.equals(cluster.log),
-                    "BK2",
-                    file + " continues the timeline of another history");
-            histories.put(timelineOf(file), cluster.log);
-        }
+    private RecordedHistory historyAt(String timeline, long index) {
+        return requireNonNull(requireNonNull(histories.get(timeline)).floorEntry(index)).getValue();
     }
 
-    void onDelete(String file) {
-        Instant cutoff = cluster.now().minus(cluster.schedule.retention());
+    private RecordedHistory lastHistory(String timeline) {
+        return historyAt(timeline, Long.MAX_VALUE);
+    }
+
+    private void checkWrite(String file, RecordedHistory writer) {
+        trace("stored " + file);
+        String timeline = folderOf(file);
+        var writers = histories.get(timeline);
+        if (file.startsWith(".") || (writers != null && lastHistory(timeline).equals(writer))) {
+            return;
+        }
+        require(
+                histories.keySet().stream().noneMatch(other -> historyAt(other, 0).equals(writer)),
+                "BK2",
+                file + " begins a second timeline of one history");
+        if (writers == null) {
+            histories.put(timeline, new TreeMap<>(Map.of(0L, writer)));
+            return;
+        }
+        require(
+                writer.mayBeTakenFor(lastHistory(timeline)),
+                "BK2",
+                file + " continues the timeline of another history");
+        tally.count("timelines continued after an unnoticed rollback");
+        long end =
+                filesOf(timeline)
+                        .filter(other -> !other.equals(file))
+                        .flatMap(BackupOracle::momentOf)
+                        .mapToLong(Moment::index)
+                        .max()
+                        .orElse(0);
+        writers.put(end + 1, writer);
+    }
+
+    private void checkDeletion(String file, RecordedHistory deleter) {
+        trace("deleted " + file);
+        Instant cutoff = trueClock.instant().minus(retention);
         for (Moment deleted : momentOf(file).toList()) {
             tally.count("files deleted");
             boolean isReplaced =
-                    cluster.log.equals(histories.get(timelineOf(file)))
-                            && intactFulls()
+                    deleter.mayBeTakenFor(lastHistory(folderOf(file)))
+                            && intactFulls(folderOf(file))
                                     .anyMatch(full ->
                                             full.index() >= deleted.index()
                                                     && !full.time().isAfter(cutoff));
@@ -85,49 +142,59 @@ final class BackupOracle {
         }
     }
 
-    /** The moments of the current history's intact full backups, with their true times. */
-    Stream<Moment> intactFulls() {
-        return target.names(".db").stream()
-                .filter(file ->
-                        cluster.log.equals(histories.get(timelineOf(file)))
-                                && !target.damaged.contains(file))
+    /** The moments of a timeline's intact full backups, with their true times. */
+    Stream<Moment> intactFulls(String timeline) {
+        return filesOf(timeline)
+                .filter(file -> file.endsWith(".db") && !target.damaged.contains(file))
                 .flatMap(BackupOracle::momentOf)
-                .map(named -> cluster.log.get(named.index()).moment());
+                .map(named -> historyAt(timeline, named.index()).get(named.index()).moment());
     }
 
-    Timeline currentTimeline() throws IOException {
-        return Timeline.findAll(target).stream()
-                .filter(timeline -> cluster.log.equals(histories.get(timeline.name())))
+    Timeline timelineOf(RecordedHistory history) throws IOException {
+        return Timeline.findAll(target).reversed().stream()
+                .filter(timeline -> history.equals(lastHistory(timeline.name())))
                 .findFirst()
                 .orElseThrow(() ->
                         new BackupViolation(
                                 "BK2", "a rewritten history has no timeline of its own"));
     }
 
-    /** Restores a revision and some times of each span of the timeline. */
-    void checkRestores(Timeline timeline) throws IOException {
-        CommittedLog log = Objects.requireNonNull(histories.get(timeline.name()));
+    /** Returns the stores of some listed revisions. */
+    public List<StoreBytes> checkAllTimelines() throws IOException {
+        List<StoreBytes> stores = new ArrayList<>();
+        for (Timeline timeline : Timeline.findAll(target)) {
+            stores.addAll(checkRestores(timeline));
+        }
+        return stores;
+    }
+
+    /** Restores a revision and some times of each span, and returns the stores of the revisions. */
+    List<StoreBytes> checkRestores(Timeline timeline) throws IOException {
+        List<StoreBytes> stores = new ArrayList<>();
         TimelineReport report =
                 target.damaged.isEmpty()
                         ? TimelineReport.list(timeline)
-                        : TimelineReport.verify(timeline, cluster.downloads);
+                        : TimelineReport.verify(timeline, downloads);
         for (Span span : report.spans()) {
             var point =
                     new RestorePoint.AtRevision(
-                            cluster.choice.between(
-                                    span.first().revision(), span.last().revision() + 1));
-            Moment reached = restoreListed(timeline, point, log);
+                            choice.between(span.first().revision(), span.last().revision() + 1));
+            RestoredStore restored = restoreListed(timeline, point);
+            stores.add(restored.contents());
+            Moment reached = restored.moment();
+            RecordedHistory log =
+                    historyAt(timeline.name(), Math.min(reached.index() + 1, span.last().index()));
             // At the last revision before a gap, the store may have changed further.
             long wanted = Math.min(log.at(point).moment().index(), span.last().index());
             require(
                     reached.revision() == point.revision() && covers(log, reached, wanted),
                     "BK1",
                     point + " is restored as " + reached);
-            restoreListed(timeline, new RestorePoint.EndOf(span), log);
+            restoreListed(timeline, new RestorePoint.EndOf(span));
             if (report.clockWarning() == null
                     && namedMoments(timeline).allMatch(this::hasTrueTime)) {
-                Moment listed = cluster.choice.happens(0.5) ? span.first() : span.last();
-                restoreListed(timeline, new RestorePoint.AtTime(listed.time()), log);
+                Moment listed = choice.happens(0.5) ? span.first() : span.last();
+                restoreListed(timeline, new RestorePoint.AtTime(listed.time()));
             }
         }
         // No file can show that a clock was wrong from a timeline's start, or up to its end.
@@ -138,36 +205,38 @@ final class BackupOracle {
                         .summaryStatistics();
         for (int i = 0; i < 3 && times.getMin() + TOLERANCE.toMillis() < times.getMax(); i++) {
             checkTime(
-                    timeline,
-                    Instant.ofEpochMilli(cluster.choice.between(times.getMin(), times.getMax())),
-                    log);
+                    timeline, Instant.ofEpochMilli(choice.between(times.getMin(), times.getMax())));
         }
+        return stores;
     }
 
     private Stream<Moment> namedMoments(Timeline timeline) {
-        return target.files.keySet().stream()
-                .filter(file -> file.startsWith(timeline.prefix()))
-                .flatMap(BackupOracle::momentOf);
+        return filesOf(timeline.name()).flatMap(BackupOracle::momentOf);
+    }
+
+    private Stream<String> filesOf(String timeline) {
+        return target.files.subMap(timeline, timeline + Character.MAX_VALUE).keySet().stream();
     }
 
     private boolean hasTrueTime(Moment named) {
-        return !named.time().isBefore(start) && !named.time().isAfter(cluster.now());
+        return !named.time().isBefore(start) && !named.time().isAfter(trueClock.instant());
     }
 
-    private static boolean covers(CommittedLog log, Moment reached, long index) {
+    private static boolean covers(RecordedHistory log, Moment reached, long index) {
         return reached.index() >= index
                 || log.get(reached.index()).hash().equals(log.get(index).hash());
     }
 
-    private void checkTime(Timeline timeline, Instant time, CommittedLog log) {
+    private void checkTime(Timeline timeline, Instant time) {
         Moment reached;
         try {
-            reached = restore(timeline, new RestorePoint.AtTime(time), log);
+            reached = restore(timeline, new RestorePoint.AtTime(time)).moment();
         } catch (IOException refused) {
             tally.count("times refused");
             return;
         }
         tally.count("times restored");
+        RecordedHistory log = historyAt(timeline.name(), reached.index() + 1);
         long least = log.at(new RestorePoint.AtTime(time.minus(TOLERANCE))).moment().index();
         require(
                 covers(log, reached, least)
@@ -179,32 +248,30 @@ final class BackupOracle {
                 time + " is restored as " + log.get(reached.index()).moment());
     }
 
-    void checkNewestMoment() throws IOException {
-        Moment reached = restoreListed(currentTimeline(), new RestorePoint.Latest(), cluster.log);
-        require(
-                reached.index() == cluster.log.lastIndex(),
-                "BK1",
-                "the newest moment is restored as " + reached);
+    /** Requires that the newest moment of the history's timeline includes that entry. */
+    public void checkNewestMoment(RecordedHistory history, long index) throws IOException {
+        Moment reached = restoreListed(timelineOf(history), new RestorePoint.Latest()).moment();
+        require(reached.index() >= index, "BK1", "the newest moment is restored as " + reached);
     }
 
-    private Moment restoreListed(Timeline timeline, RestorePoint point, CommittedLog log) {
+    private RestoredStore restoreListed(Timeline timeline, RestorePoint point) {
         try {
             tally.count("listed moments restored");
-            return restore(timeline, point, log);
+            return restore(timeline, point);
         } catch (IOException refused) {
             throw new BackupViolation("BK1", "a listed moment is refused: " + refused.getMessage());
         }
     }
 
-    private Moment restore(Timeline timeline, RestorePoint point, CommittedLog log)
-            throws IOException {
-        BackupCluster.Restored restored = cluster.replay(timeline, point);
+    private RestoredStore restore(Timeline timeline, RestorePoint point) throws IOException {
+        RestoredStore restored = RestoredStore.replay(timeline, point, downloads, warning -> {});
         long index = restored.moment().index();
+        RecordedHistory log = historyAt(timeline.name(), index);
         require(
                 index <= log.lastIndex() && log.get(index).hash().equals(restored.hash()),
                 "BK1",
                 point + " gives a store that the cluster did not have");
         tally.count("hashes matched", restored.matchedHashes());
-        return restored.moment();
+        return restored;
     }
 }

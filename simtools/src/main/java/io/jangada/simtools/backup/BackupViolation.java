@@ -1,7 +1,7 @@
 package io.jangada.simtools.backup;
 
 /** A broken check of docs/rules.md. It is an error, so that the uploader does not catch it. */
-final class BackupViolation extends AssertionError {
+public final class BackupViolation extends AssertionError {
     private static final long serialVersionUID = 1;
 
     final String rule;
@@ -11,7 +11,7 @@ final class BackupViolation extends AssertionError {
         this.rule = rule;
     }
 
-    static void require(boolean condition, String rule, String otherwise) {
+    public static void require(boolean condition, String rule, String otherwise) {
         if (!condition) {
             throw new BackupViolation(rule, otherwise);
         }

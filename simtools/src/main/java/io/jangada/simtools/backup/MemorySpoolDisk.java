@@ -16,15 +16,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** A spool's folder on the heap, which can fill up and lose power. */
-final class MemorySpoolDisk implements SpoolDisk {
-    boolean isFull;
+public final class MemorySpoolDisk implements SpoolDisk {
+    public boolean isFull;
 
     private final Map<String, ByteArrayOutputStream> files = new TreeMap<>();
     private final Map<String, ByteArrayOutputStream> deletedSinceSync = new TreeMap<>();
     private final Set<String> durable = new TreeSet<>();
 
     /** Any file that was not made durable may lose its end, and any deleted one may return. */
-    void cutPower(Choice choice) {
+    public void cutPower(Choice choice) {
         deletedSinceSync.forEach((name, file) -> {
             if (choice.happens(0.5)) {
                 files.put(name, file);
@@ -76,8 +76,8 @@ final class MemorySpoolDisk implements SpoolDisk {
     }
 
     @Override
-    public void replace(String name, byte[] contents) {
-        newFile(name).writeBytes(contents);
+    public void replace(String name, byte[] contents) throws IOException {
+        create(name).write(contents);
         durable.add(name);
     }
 

@@ -17,14 +17,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A target on the heap, whose calls fail on demand. */
-final class MemoryTarget implements BackupTarget {
+public final class MemoryTarget implements BackupTarget {
     final TreeMap<String, byte[]> files = new TreeMap<>();
 
     /** Decides by a call's name whether it fails. A write asks again after it has succeeded. */
-    Predicate<String> fails = name -> false;
+    public Predicate<String> fails = name -> false;
 
     /** Whether every folder looks empty, as on an S3 server that is shutting down. */
-    boolean listsNothing;
+    public boolean listsNothing;
 
     /** Whether reads fail as they do with the wrong key. */
     boolean refusesReads;
@@ -44,7 +44,7 @@ final class MemoryTarget implements BackupTarget {
         }
     }
 
-    void heal() {
+    public void heal() {
         fails = name -> false;
         listsNothing = refusesReads = false;
     }

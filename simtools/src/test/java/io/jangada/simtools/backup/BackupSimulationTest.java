@@ -16,7 +16,7 @@ final class BackupSimulationTest {
     void seedsViolateNothingAndReachEveryEvent() {
         RowTally total = new RowTally();
         for (int seed = 1; seed <= Sampling.count(12, 200); seed++) {
-            total.add(BackupSimulation.run(seed, _ -> {}));
+            total.add(BackupRun.play(BackupSimulation::play, seed, _ -> {}));
         }
 
         assertThat(total.violations()).isEmpty();
@@ -30,8 +30,8 @@ final class BackupSimulationTest {
     void seedDeterminesTheRun() {
         List<String> first = new ArrayList<>();
         List<String> second = new ArrayList<>();
-        BackupSimulation.run(1, first::add);
-        BackupSimulation.run(1, second::add);
+        BackupRun.play(BackupSimulation::play, 1, first::add);
+        BackupRun.play(BackupSimulation::play, 1, second::add);
 
         assertThat(first).isNotEmpty().isEqualTo(second);
     }

@@ -1,16 +1,11 @@
-package io.jangada.server.member;
+package io.jangada.backup.archive;
 
-import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.database.DurableDatabase;
-import io.jangada.kv.Result;
 import io.jangada.raft.Bytes;
-import io.jangada.server.etcd.state.ServerStateMachine;
 
 /** Writes what the apply thread does to the spool of the continuous backup. */
-record ChangeRecorder(DurableDatabase database, ChangeSpool spool)
-        implements ServerStateMachine.ApplyListener {
-    @Override
-    public void commandApplied(long index, Bytes command, Result result) {
+public record ChangeRecorder(DurableDatabase database, ChangeSpool spool) {
+    public void commandApplied(long index, Bytes command) {
         // The node reports no positions for a store on the heap.
         if (database.isDurable()) {
             spool.append(index, database.store().revision(), command);
@@ -19,12 +14,10 @@ record ChangeRecorder(DurableDatabase database, ChangeSpool spool)
         }
     }
 
-    @Override
     public void committing(long index) {
         spool.commit(index, database.store().revision());
     }
 
-    @Override
     public void storeRestored() {
         spool.interrupt();
     }

@@ -1,28 +1,30 @@
-package io.jangada.server.member;
+package io.jangada.backup.archive;
 
-import io.jangada.backup.archive.ChangeSpool;
-import io.jangada.node.Node;
 import io.jangada.node.Part;
 import io.jangada.node.ReadOutcome;
 
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Makes a linearizable read each second. Whatever the member applies after one was committed after
  * it began, which tells the spool whether its times are those of the commits or of a catch-up.
  */
-final class CatchUpProbe implements Part {
+public final class CatchUpProbe implements Part {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Node<?> node;
+    private final Supplier<CompletableFuture<ReadOutcome>> reads;
     private final ChangeSpool spool;
     private final InstantSource wallClock;
     private CompletableFuture<?> read = CompletableFuture.completedFuture(true);
 
-    CatchUpProbe(Node<?> node, ChangeSpool spool, InstantSource wallClock) {
-        this.node = node;
+    public CatchUpProbe(
+            Supplier<CompletableFuture<ReadOutcome>> reads,
+            ChangeSpool spool,
+            InstantSource wallClock) {
+        this.reads = reads;
         this.spool = spool;
         this.wallClock = wallClock;
     }
@@ -32,7 +34,7 @@ final class CatchUpProbe implements Part {
         if (read.isDone()) {
             long startMillis = wallClock.millis();
             read =
-                    node.read()
+                    reads.get()
                             .thenAccept(outcome -> {
                                 if (outcome instanceof ReadOutcome.Ready) {
                                     spool.onCaughtUpTo(startMillis);

@@ -1,0 +1,58 @@
+package io.jangada.server.member;
+
+import io.jangada.backup.archive.ChangeSpool;
+import io.jangada.node.VersionSupport;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
+import io.jangada.server.etcd.state.Replica;
+import io.jangada.transport.Answerer;
+import io.jangada.transport.GrpcTransport;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** The call in which members tell each other which timeline of the continuous backup is theirs. */
+final class LineageRpc {
+    /** Shorter than a lease query, so an older release takes it for an empty batch of those. */
+    private static final Bytes REQUEST = Bytes.utf8("L");
+
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
+
+    private LineageRpc() {}
+
+    /** Returns a handler that responds to this call, and passes on all others. */
+    static Answerer answerBefore(@Nullable ChangeSpool spool, Answerer others) {
+        return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
+            if (request.equals(REQUEST)) {
+                callback.accept(spool == null ? null : spool.encodeLineage());
+            } else {
+                others.answer(from, request, callback);
+            }
+        };
+    }
+
+    /** Waits for all peers. The response of one that fails is empty. */
+    static List<Bytes> askAll(Replica replica, GrpcTransport transport) {
+        List<CompletableFuture<Bytes>> responses = new ArrayList<>();
+        replica.node()
+                .memberVersions()
+                .forEach((member, version) -> {
+                    if (!member.equals(replica.self())
+                            && !version.equals(VersionSupport.UNADVERTISED)) {
+                        CompletableFuture<Bytes> response = new CompletableFuture<>();
+                        transport.ask(
+                                member,
+                                REQUEST,
+                                TIMEOUT,
+                                bytes -> response.complete(bytes == null ? Bytes.EMPTY : bytes));
+                        responses.add(response);
+                    }
+                });
+        return responses.stream().map(CompletableFuture::join).toList();
+    }
+}

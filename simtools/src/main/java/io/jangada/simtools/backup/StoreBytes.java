@@ -1,0 +1,23 @@
+package io.jangada.simtools.backup;
+
+import io.jangada.database.StoreImage;
+import io.jangada.embedded.internal.backup.Sha256;
+import io.jangada.raft.Bytes;
+
+import java.io.ByteArrayOutputStream;
+import java.util.HexFormat;
+
+/** A whole snapshot of a store. */
+public record StoreBytes(Bytes bytes) {
+    public static StoreBytes of(StoreImage store) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        for (Bytes piece = store.next(); piece != null; piece = store.next()) {
+            all.writeBytes(piece.toArray());
+        }
+        return new StoreBytes(Bytes.owned(all.toByteArray()));
+    }
+
+    public String hash() {
+        return HexFormat.of().formatHex(Sha256.newDigest().digest(bytes.toArray()));
+    }
+}
