@@ -52,8 +52,8 @@ public final class Replay {
     /** The last entry that was read. Only marks lie between {@link #reached} and it. */
     private long position;
 
-    /** The time of the full backup, which has all that was committed before. */
-    private long fullMillis;
+    /** The store has all that was committed before this time. */
+    private long completeMillis;
 
     /**
      * @param database an open and empty database
@@ -81,7 +81,7 @@ public final class Replay {
         }
         loadFull(fulls, downloads);
         position = reached.index();
-        fullMillis = reached.timeMillis();
+        completeMillis = reached.timeMillis();
         // Each hash costs a walk through the store.
         int count = point instanceof RestorePoint.EndOf ? HashFile.LISTED_MAX : 1;
         hashes.addAll(
@@ -215,7 +215,7 @@ public final class Replay {
 
     private boolean isKnownToBeLater(Change excluded) {
         return !(point instanceof RestorePoint.AtTime(Instant time))
-                || !Instant.ofEpochMilli(Math.max(fullMillis, excluded.earliestMillis()))
+                || !Instant.ofEpochMilli(Math.max(completeMillis, excluded.earliestMillis()))
                         .plusMillis(ClockStep.TOLERANCE_MILLIS)
                         .isBefore(time);
     }
@@ -238,6 +238,9 @@ public final class Replay {
                             .formatted(moment.index(), revision, moment.revision()));
         }
         reached = moment;
+        if (change.earliestMillis() <= moment.timeMillis()) { // Or else the clock has stepped.
+            completeMillis = Math.max(completeMillis, change.earliestMillis());
+        }
         uncommittedBytes += ChangeWriter.encodedBytes(change);
         if (uncommittedBytes >= COMMIT_BYTES) {
             commit();
