@@ -24,7 +24,7 @@
     <dependency><groupId>io.jangada</groupId><artifactId>backup</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
-    <dependency><groupId>io.jangada</groupId><artifactId>kubernetes</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>kubernetes</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>

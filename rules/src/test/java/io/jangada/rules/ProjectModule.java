@@ -61,7 +61,7 @@ enum ProjectModule {
             case PLAYGROUND -> Set.of(SIM, WEB);
             case BENCH -> Set.of(SERVER, CLIENT);
             case SIM -> Set.of(DATABASE, CLIENT);
-            case SIMTOOLS -> Set.of(SIM, BACKUP);
+            case SIMTOOLS -> Set.of(SIM, BACKUP, KUBERNETES);
         };
     }
 

@@ -1,21 +1,27 @@
 package io.jangada.simtools;
 
 import io.jangada.simtools.backup.BackupRun;
-import io.jangada.simtools.backup.BackupSimulation;
 import io.jangada.simtools.storage.RowTally;
 
 import java.util.function.Consumer;
 
-/** {@code sim --backup}: runs seeds of the {@link BackupSimulation}, up to the first that fails. */
+/** {@code sim --backup} and {@code sim --release}: runs seeds up to the first that fails. */
 final class BackupSeeds {
     private BackupSeeds() {}
 
-    static int run(long first, long count, int threads, boolean trace) throws InterruptedException {
+    static int run(
+            String option,
+            BackupRun.Simulation simulation,
+            long first,
+            long count,
+            int threads,
+            boolean trace)
+            throws InterruptedException {
         RowTally total = new RowTally();
         Consumer<String> lines = trace ? Main::print : line -> {};
         try (var workers =
                 new ParallelTasks<>(
-                        seed -> BackupRun.play(BackupSimulation::play, seed, lines),
+                        seed -> BackupRun.play(simulation, seed, lines),
                         first,
                         first + count - 1,
                         threads)) {
@@ -26,10 +32,10 @@ final class BackupSeeds {
         if (total.violationCount() > 0) {
             return Main.fail(
                     total.violations().getFirst()
-                            + "; sim --backup --seed SEED --trace replays it");
+                            + "; sim %s --seed SEED --trace replays it".formatted(option));
         }
         total.counts().forEach((name, times) -> Main.print("%,10d  %s".formatted(times, name)));
-        Main.print("%,d seeds of the continuous backup: no invariant violated".formatted(count));
+        Main.print("%,d seeds: no invariant violated".formatted(count));
         return 0;
     }
 }

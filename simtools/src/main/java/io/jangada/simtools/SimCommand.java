@@ -21,6 +21,9 @@ import io.jangada.sim.world.MinimumActivity;
 import io.jangada.sim.world.Profile;
 import io.jangada.sim.world.Variant;
 import io.jangada.sim.world.World;
+import io.jangada.simtools.backup.BackupRun;
+import io.jangada.simtools.backup.BackupSimulation;
+import io.jangada.simtools.kubernetes.ReleaseSimulation;
 
 import org.jspecify.annotations.Nullable;
 
@@ -154,6 +157,13 @@ final class SimCommand implements Callable<Integer> {
                             + " replicated log.")
     boolean backup;
 
+    @Option(
+            names = "--release",
+            description =
+                    "Simulate a Helm release, its continuous backup and its operator instead, with"
+                            + " real members.")
+    boolean release;
+
     @Spec @Nullable CommandSpec spec;
 
     @Option(
@@ -240,7 +250,10 @@ final class SimCommand implements Callable<Integer> {
             return Main.fail("--seeds, --minutes and --threads must be positive");
         }
         if (backup) {
-            return runBackup();
+            return runOperator("--backup", BackupSimulation::play);
+        }
+        if (release) {
+            return runOperator("--release", ReleaseSimulation::play);
         }
         boolean mutating = mutants || !mutantIds.isEmpty();
         boolean whole =
@@ -287,15 +300,16 @@ final class SimCommand implements Callable<Integer> {
         return seed == null ? runMany(chosen) : runOne(chosen, seed);
     }
 
-    private int runBackup() throws InterruptedException {
+    private int runOperator(String name, BackupRun.Simulation simulation)
+            throws InterruptedException {
         for (var option : requireNonNull(spec).commandLine().getParseResult().matchedOptions()) {
-            if (!option.longestName().matches("--(backup|seeds?|from|threads|trace)")) {
-                return Main.fail("--backup cannot be combined with " + option.longestName());
+            if (!option.longestName().matches(name + "|--(seeds?|from|threads|trace)")) {
+                return Main.fail(name + " cannot be combined with " + option.longestName());
             }
         }
         return seed == null
-                ? BackupSeeds.run(from, seedCount(), threads, trace)
-                : BackupSeeds.run(seed, 1, 1, trace);
+                ? BackupSeeds.run(name, simulation, from, seedCount(), threads, trace)
+                : BackupSeeds.run(name, simulation, seed, 1, 1, trace);
     }
 
     private SeedSelection select(Family faults, Profile members) {

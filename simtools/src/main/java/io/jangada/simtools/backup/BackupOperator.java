@@ -191,22 +191,7 @@ final class BackupOperator {
             case STOP_ALL -> stopAll(leader);
             case REPLACE_ALL -> replace(List.copyOf(cluster.members), 1 + choice.below(3));
             case LOST_VOLUME -> replace(List.of(any(cluster.members)), 1);
-            case REPAIR -> {
-                keepOnly(leader);
-                cutPower(leader);
-                ChangeSpool.markRewritten(leader.disk, cluster::now);
-                fork(
-                        cluster.log.clusterId,
-                        Math.max(0, cluster.log.lastIndex() - 1 - choice.below(8)));
-                if (choice.happens(0.5)) {
-                    recover(leader);
-                    leader.disk.isFull = choice.happens(0.5);
-                    write(80); // A small spool then has nothing left to compare.
-                    if (choice.happens(0.5)) {
-                        replace(List.of(leader), 1);
-                    }
-                }
-            }
+            case REPAIR -> repair(leader);
             case LOST_LOG_END -> {
                 keepOnly(leader);
                 rewriteUnannounced(isCurrent, /* rollsSpoolsBack= */ false);
@@ -226,6 +211,25 @@ final class BackupOperator {
                 keepOnly(any(cluster.members));
                 fork(choice.bits(), cluster.log.lastIndex());
             }
+        }
+    }
+
+    private void repair(BackupMember member) throws IOException {
+        keepOnly(member);
+        cutPower(member);
+        ChangeSpool.markRewritten(member.disk, cluster::now);
+        fork(cluster.log.clusterId, Math.max(0, cluster.log.lastIndex() - 1 - choice.below(8)));
+        if (choice.happens(0.3)) {
+            return;
+        }
+        recover(member);
+        member.disk.isFull = choice.happens(0.5);
+        write(80); // A small spool then has nothing left to compare.
+        if (choice.happens(0.5)) {
+            replace(List.of(member), 1);
+        } else {
+            cluster.run(2);
+            cutPower(member);
         }
     }
 

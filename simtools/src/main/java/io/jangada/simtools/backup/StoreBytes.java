@@ -1,7 +1,10 @@
 package io.jangada.simtools.backup;
 
+import io.jangada.database.Database;
 import io.jangada.database.StoreImage;
 import io.jangada.embedded.internal.backup.Sha256;
+import io.jangada.kv.Store;
+import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
 
 import java.io.ByteArrayOutputStream;
@@ -15,6 +18,14 @@ public record StoreBytes(Bytes bytes) {
             all.writeBytes(piece.toArray());
         }
         return new StoreBytes(Bytes.owned(all.toByteArray()));
+    }
+
+    public Store load() {
+        Database database = new Database();
+        Loader restorer = database.restorer();
+        restorer.take(bytes);
+        restorer.end();
+        return database.store();
     }
 
     public String hash() {

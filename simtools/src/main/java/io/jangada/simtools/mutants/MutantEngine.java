@@ -11,6 +11,9 @@ public enum MutantEngine {
     SIM(io.jangada.sim.seed.SeedRunner.class.getName()),
     /** Seeds of the continuous backup's simulation. */
     BACKUP(io.jangada.simtools.backup.BackupSimulation.class.getName()),
+    /** Seeds of a Helm release with real members and their continuous backup. */
+    RELEASE(io.jangada.simtools.kubernetes.ReleaseSimulation.class.getName()),
+
     /** The model checker within given bounds. */
     EXPLORE(io.jangada.simtools.explore.ModelCheckerEntryPoint.class.getName()),
     /** The exhaustive checks of the write-ahead log. */
@@ -25,6 +28,10 @@ public enum MutantEngine {
     /** Returns the name of the class that has the engine's static {@code run} method. */
     String entryClassName() {
         return entryClassName;
+    }
+
+    boolean takesSeeds() {
+        return this != EXPLORE && this != STORAGE;
     }
 
     /** Returns the engine's name as written in a mutant file. */

@@ -207,7 +207,7 @@ public final class MutantRunner {
         long started = nanoTime.getAsLong();
         try {
             Class<?> entry = loader.loadClass(className);
-            if (mutant.engine() != MutantEngine.SIM && mutant.engine() != MutantEngine.BACKUP) {
+            if (!mutant.engine().takesSeeds()) {
                 String output =
                         (String) call(entry.getMethod("run", String.class), mutant.argument());
                 return verdict(output, limits.firstSeed, 1, nanoTime.getAsLong() - started);

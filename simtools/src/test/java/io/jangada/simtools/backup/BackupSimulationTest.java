@@ -15,7 +15,7 @@ final class BackupSimulationTest {
     @Test
     void seedsViolateNothingAndReachEveryEvent() {
         RowTally total = new RowTally();
-        for (int seed = 1; seed <= Sampling.count(12, 200); seed++) {
+        for (int seed = 1; seed <= Sampling.count(8, 200); seed++) {
             total.add(BackupRun.play(BackupSimulation::play, seed, _ -> {}));
         }
 

@@ -284,6 +284,61 @@ final class ContinuousBackupTest {
     }
 
     @Test
+    void restoresTheLastPromptTimeBeforeChangesThatWereRecordedLate() throws IOException {
+        BackupCluster cluster = start();
+        putSlowly(cluster, 1);
+        AtTime prompt = new AtTime(cluster.now());
+        putSlowly(cluster, 1);
+        cluster.put("unsent", "");
+        cluster.elect(cluster.addMember(0));
+        cluster.run(5);
+
+        assertRestores(cluster, prompt);
+    }
+
+    @Test
+    void timelineOutlivesTwoReplacementsOfAllMembersDuringAnOutage() throws IOException {
+        target.fails = _ -> true;
+        BackupCluster cluster = start();
+        cluster.run(70);
+        target.heal();
+        cluster.run(3);
+        cluster.members.removeFirst().kill(); // No peer has asked for its choice yet.
+        target.fails = _ -> true;
+        replaceAll(cluster);
+        replaceAll(cluster);
+        target.heal();
+        putSlowly(cluster, 2);
+
+        assertRestores(cluster, new Latest());
+    }
+
+    private static void replaceAll(BackupCluster cluster) {
+        BackupMember added = cluster.addMember(cluster.log.lastIndex());
+        cluster.run(1);
+        cluster.members.retainAll(List.of(added));
+        cluster.elect(added);
+    }
+
+    @Test
+    void lineageIsSavedOnceTheDiskHasRoom() throws IOException {
+        BackupCluster cluster = start();
+        target.fails = _ -> true;
+        BackupMember added = cluster.addMember(cluster.log.lastIndex());
+        added.disk.isFull = true;
+        cluster.run(70);
+        added.disk.isFull = false;
+        cluster.run(1);
+        cluster.members.retainAll(List.of(added));
+        added.restart(0);
+        cluster.elect(added);
+        target.heal();
+        putSlowly(cluster, 2);
+
+        assertRestores(cluster, new Latest());
+    }
+
+    @Test
     void restoresATimeAtWhichAllMembersWereDown() throws IOException {
         BackupCluster cluster = start();
         putSlowly(cluster, 1);

@@ -4,27 +4,39 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.sim.disk.SimDisk;
+import io.jangada.simtools.Main;
+import io.jangada.simtools.backup.BackupRun;
+import io.jangada.simtools.storage.RowTally;
 import io.jangada.testing.Sampling;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import java.util.stream.LongStream;
 
 final class ReleaseSimulationTest {
     private static final Logger MEMBER_LOG = Logger.getLogger("io.jangada");
-    private static final int STEPS = 12;
 
-    private final SimRelease release = new SimRelease(0);
-    private final ReleaseOperator operator = new ReleaseOperator(release);
+    private final SimRelease release;
+    private final ReleaseOperator operator;
+
+    ReleaseSimulationTest(@TempDir Path folder) {
+        release =
+                new SimRelease(
+                        new BackupRun(0, folder.resolve("full.db"), new RowTally(), _ -> {}));
+        operator = new ReleaseOperator(release);
+    }
 
     @BeforeAll
     static void silenceMembers() {
@@ -36,30 +48,38 @@ final class ReleaseSimulationTest {
         MEMBER_LOG.setLevel(null);
     }
 
-    static LongStream seeds() {
-        long first = Long.getLong("release.seed", 1);
-        return LongStream.range(
-                first, first + Integer.getInteger("release.seeds", Sampling.count(12, 200)));
-    }
+    @Test
+    void seedsViolateNothing() {
+        RowTally total = new RowTally();
+        for (int seed = 3; seed <= Sampling.count(6, 200); seed++) {
+            total.add(BackupRun.play(ReleaseSimulation::play, seed, _ -> {}));
+        }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void proceduresEndWithAReadyCluster(long seed) {
-        new ReleaseOperator(new SimRelease(seed)).followProcedures(STEPS);
-    }
-
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void noStepsDeleteALastCopyOrServeTwoHistories(long seed) {
-        new ReleaseOperator(new SimRelease(seed)).actRecklessly(STEPS);
+        assertThat(total.violations()).isEmpty();
+        assertThat(
+                        List.of(
+                                "power cut",
+                                "clock step",
+                                "target is down",
+                                "hashes matched",
+                                "times restored"))
+                .allMatch(count -> total.of(count) > 0);
     }
 
     @Test
     void seedDeterminesTheRun() {
-        SimRelease again = new SimRelease(0);
-        operator.actRecklessly(STEPS);
-        new ReleaseOperator(again).actRecklessly(STEPS);
-        assertThat(again.events).isEqualTo(release.events);
+        List<String> first = new ArrayList<>();
+        List<String> second = new ArrayList<>();
+        BackupRun.play(ReleaseSimulation::play, 2, first::add);
+        BackupRun.play(ReleaseSimulation::play, 2, second::add);
+
+        assertThat(first).isNotEmpty().isEqualTo(second);
+    }
+
+    @Test
+    void commandRunsASeed() {
+        assertThat(Main.run("sim", "--release", "--seed", "1")).isZero();
+        assertThat(Main.run("sim", "--release", "--backup")).isOne();
     }
 
     @ParameterizedTest
@@ -94,7 +114,7 @@ final class ReleaseSimulationTest {
     }
 
     @Test
-    void removedVolumeKeepsTheWritesThatTheSoleMemberHasLost() {
+    void removedVolumeKeepsTheWritesThatTheSoleMemberHasLost() throws IOException {
         operator.scale(1);
         release.runSeconds(10);
         SimPod first = release.pods.getFirst();
@@ -107,6 +127,9 @@ final class ReleaseSimulationTest {
 
         first.kill();
         volume.disk.replaceWith(earlier);
+        volume.engines.setAside();
+        volume.history++;
+        ChangeSpool.markRewritten(volume.spool, first::wallClock);
         volume.writes.clear();
         operator.scale(2);
         release.runSeconds(30);

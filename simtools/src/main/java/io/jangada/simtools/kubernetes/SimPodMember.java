@@ -1,7 +1,11 @@
 package io.jangada.simtools.kubernetes;
 
+import io.jangada.backup.archive.ChangeRecorder;
+import io.jangada.backup.archive.ChangeSpool;
+import io.jangada.database.DurableDatabase;
 import io.jangada.kubernetes.PodMember;
 import io.jangada.kubernetes.PodVolume;
+import io.jangada.kv.Result;
 import io.jangada.node.Chance;
 import io.jangada.node.ChangeOutcome;
 import io.jangada.node.ClusterVersion;
@@ -15,25 +19,26 @@ import io.jangada.node.ReadMode;
 import io.jangada.node.Stop;
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
+import io.jangada.node.Transport.Receiver;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.Opening;
-import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Status;
 import io.jangada.sim.chance.Choice;
+import io.jangada.simtools.backup.BackupLoad;
 import io.jangada.transport.Addresses;
 import io.jangada.transport.Joining;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -45,30 +50,48 @@ final class SimPodMember implements PodMember {
     private static final List<Lane> LANES = List.of(Lane.values());
 
     final SimVolume volume;
-    final Set<String> writes = new TreeSet<>();
+    final DurableDatabase database;
+    final SimPodBackup backup;
     boolean hasExited;
 
     private final SimRelease release;
     private final int ordinal;
     private final ServerId id;
     private final PeerHandshake handshake;
-    private final Member<Boolean> member;
+    private final Member<Result> member;
     private final Set<SimPodMember> accepted = new HashSet<>();
+    private boolean hasApplied = true;
     private Members committed = Members.NONE;
     private CompletableFuture<?> firstRead = CompletableFuture.completedFuture(true);
 
-    SimPodMember(SimRelease release, int ordinal, SimVolume volume, Opening.Recovered storage) {
+    SimPodMember(
+            SimRelease release,
+            int ordinal,
+            SimVolume volume,
+            Opening.Recovered storage,
+            DurableDatabase database) {
         this.release = release;
         this.ordinal = ordinal;
         this.volume = volume;
         this.id = volume.record.memberId();
         this.handshake = new PeerHandshake(id, volume.record.addresses().urls().keySet());
+        this.database = database;
+        InstantSource wallClock = release.pods.get(ordinal)::wallClock;
+        ChangeSpool spool =
+                new ChangeSpool(
+                        volume.spool,
+                        volume.record.clusterId(),
+                        release.backups.spoolBytes,
+                        database.position().index(),
+                        wallClock);
         this.member =
                 Member.assemble(
                         Config.of(id, volume.record.initialConfiguration(), CORE)
-                                .withFlightRecorder(0),
+                                .withFlightRecorder(0)
+                                .withSnapshots(release.snapshots),
                         storage,
-                        new WriteSetMachine(writes, volume.writes::add),
+                        new PodStateMachine(
+                                database, new ChangeRecorder(database, spool), this::onApplied),
                         new PodTransport(),
                         release::now,
                         new PodChance(release.choice),
@@ -76,6 +99,14 @@ final class SimPodMember implements PodMember {
                         Member.Wakes.NONE,
                         Member.Instruments.NONE,
                         VersionSupport.of("simulated", ClusterVersion.LATEST));
+        this.backup = new SimPodBackup(release, this, member, spool, wallClock);
+    }
+
+    private void onApplied(long index) {
+        hasApplied = true;
+        if (index > backup.history.lastIndex()) {
+            backup.history.record(index, database.snapshot(), release.trueTime());
+        }
     }
 
     void runUntilIdle() {
@@ -91,6 +122,10 @@ final class SimPodMember implements PodMember {
                 worked |= member.disk(lane).turn();
             }
         }
+        if (hasApplied) {
+            hasApplied = false;
+            volume.writes.addAll(SimVolume.writesIn(database.store()));
+        }
     }
 
     boolean isReady() {
@@ -99,12 +134,20 @@ final class SimPodMember implements PodMember {
 
     void write(String text) {
         var _ =
-                member.propose(Bytes.utf8(text))
+                member.propose(BackupLoad.put(text, ""))
                         .thenAccept(outcome -> {
                             if (outcome instanceof Outcome.Applied) {
                                 release.acknowledged.add(text);
                             }
                         });
+    }
+
+    void proposeRandom() {
+        var _ = member.propose(BackupLoad.draw(release.choice, database.store().revision()));
+    }
+
+    boolean reaches(SimPodMember peer) {
+        return peer.volume.history == volume.history && release.connects(ordinal, peer.ordinal);
     }
 
     /** The response to a survey; null while the configuration may be out of date. */
@@ -212,9 +255,7 @@ final class SimPodMember implements PodMember {
         @Override
         public boolean send(ServerId to, Frame frame) {
             for (SimPodMember peer : release.members()) {
-                if (peer.id.equals(to)
-                        && peer.volume.history == volume.history
-                        && release.connects(ordinal, peer.ordinal)) {
+                if (peer.id.equals(to) && reaches(peer)) {
                     release.inFlight.add(() -> peer.receive(SimPodMember.this, frame));
                     return true;
                 }

@@ -2,6 +2,7 @@ package io.jangada.simtools.kubernetes;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.database.DurableDatabase;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.kubernetes.ClusterEntry;
 import io.jangada.kubernetes.ClusterExit;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,10 +33,13 @@ final class SimPod implements PeerSurvey {
     private static final long GRACE_NANOS = Duration.ofMinutes(2).toNanos();
     private static final long START_DELAY_NANOS_MAX = Duration.ofSeconds(4).toNanos();
 
+    private record Storage(Opening.Recovered log, DurableDatabase database) {}
+
     final int ordinal;
     @Nullable SimVolume volume;
     @Nullable SimPodMember member;
     boolean forceNewCluster;
+    long clockErrorMillis;
 
     /** Whether its node is down. */
     boolean isHeld;
@@ -67,6 +72,10 @@ final class SimPod implements PeerSurvey {
                 Path.of("unused"));
     }
 
+    Instant wallClock() {
+        return release.trueTime().plusMillis(clockErrorMillis);
+    }
+
     boolean isReady() {
         return member != null && member.isReady();
     }
@@ -88,8 +97,10 @@ final class SimPod implements PeerSurvey {
         }
         if (member != null) {
             member.runUntilIdle();
-            if (member.hasExited || mayExit()) {
+            if (member.hasExited) {
                 kill();
+            } else if (mayExit()) {
+                member.backup.stop();
             }
         }
     }
@@ -115,11 +126,24 @@ final class SimPod implements PeerSurvey {
     void kill() {
         if (step != null && volume != null) {
             volume.disk.killed();
+            volume.engines.crash(release.choice.below(volume.engines.unflushedBatches() + 1));
+        }
+        if (member != null) {
+            member.hasExited = true;
         }
         step = null;
         member = null;
         exit = null;
         waitReason = "";
+    }
+
+    void cutPower() {
+        release.count("power cut");
+        kill();
+        if (volume != null) {
+            volume.disk.powerCut(release.choice, false);
+            volume.spool.cutPower(release.choice);
+        }
     }
 
     void deleteVolume() {
@@ -173,18 +197,19 @@ final class SimPod implements PeerSurvey {
         }
     }
 
-    private void open(Consumer<Opening.Recovered> next) {
+    private void open(Consumer<Storage> next) {
         SimVolume own = requireNonNull(volume);
         if (!own.wasStarted && !own.record.restoreDigest().isEmpty()) {
             own.history = release.installation ^ own.record.clusterId();
         }
-        switch (own.open(forceNewCluster, set.ownPeerUrls(), release.choice)) {
-            case Opening.Recovered storage -> next.accept(storage);
+        DurableDatabase database = own.openDatabase();
+        switch (own.open(database, forceNewCluster, set.ownPeerUrls(), release.choice)) {
+            case Opening.Recovered log -> next.accept(new Storage(log, database));
             case Opening.Refused(String reason) -> retry(reason, this::kill);
         }
     }
 
-    private void recordHistory(ClusterEntry entry, Opening.Recovered storage) {
+    private void recordHistory(ClusterEntry entry, Storage storage) {
         if (entry.recordHistory(requireNonNull(volume).read())
                 instanceof EntryDecision.Wait(String reason)) {
             retry(reason, () -> recordHistory(entry, storage));
@@ -193,12 +218,21 @@ final class SimPod implements PeerSurvey {
         }
     }
 
-    private void run(Opening.Recovered storage) {
+    private void run(Storage storage) {
         waitReason = "";
-        member = new SimPodMember(release, ordinal, requireNonNull(volume), storage);
+        member =
+                new SimPodMember(
+                        release,
+                        ordinal,
+                        requireNonNull(volume),
+                        storage.log(),
+                        storage.database());
         release.trace(
                 "pod %d runs member %s of history %x"
-                        .formatted(ordinal, storage.identity().memberId(), member.volume.history));
+                        .formatted(
+                                ordinal,
+                                storage.log().identity().memberId(),
+                                member.volume.history));
         reconcile(new MembershipReconciler(set, release.api, member, release::now));
     }
 

@@ -1,10 +1,19 @@
 package io.jangada.simtools.kubernetes;
 
+import static io.jangada.simtools.backup.BackupViolation.require;
+
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.database.Database;
+import io.jangada.database.StoreImage;
 import io.jangada.kubernetes.MembershipState;
 import io.jangada.sim.chance.Choice;
+import io.jangada.simtools.backup.BackupLoad;
+import io.jangada.simtools.backup.StoreBytes;
 
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -13,19 +22,23 @@ final class ReleaseOperator {
     private final SimRelease release;
     private final Choice choice;
 
-    /** The writes in the backup file, one on each line. */
-    private String backup = "backed up";
+    /** What the next restore begins with. */
+    private StoreBytes backup;
 
     ReleaseOperator(SimRelease release) {
         this.release = release;
         this.choice = release.choice;
+        Database first = new Database();
+        first.applyWithoutResult(1, BackupLoad.put(SimVolume.WRITE_PREFIX, ""));
+        this.backup = StoreBytes.of(first.snapshot());
     }
 
     /** Follows the manual. Each procedure must end with a ready cluster that has all writes. */
-    void followProcedures(int count) {
+    void followProcedures(int count) throws IOException {
         scale(anyReplicas());
         release.settle();
         for (int i = 0; i < count; i++) {
+            disturbBackup();
             int replicas = release.api.replicas;
             switch (choice.below(10)) {
                 case 0 -> stopSome();
@@ -52,20 +65,22 @@ final class ReleaseOperator {
             heal();
             release.settle();
         }
-        release.require(release.volumesMovedAside == 0, "a pod kept data that the cluster has");
+        require(release.volumesMovedAside == 0, "RL3", "a pod kept data that the cluster has");
+        release.backups.check();
     }
 
     /** Takes any step at any time. Only the safety checks apply, until a restore ends the run. */
-    void actRecklessly(int count) {
+    void actRecklessly(int count) throws IOException {
         restoreOrInstall();
         release.settle();
         for (int i = 0; i < count; i++) {
-            switch (choice.below(12)) {
+            disturbBackup();
+            switch (choice.below(14)) {
                 case 0 -> stopSome();
                 case 1 -> anyPod().deleteVolume();
                 case 2 -> disturb();
                 case 3 -> force(anyPod());
-                case 4 -> shrinkRepairAndGrow();
+                case 4, 9, 10 -> shrinkRepairAndGrow();
                 case 5 -> saveBackup();
                 case 6, 7, 8 -> {
                     release.pods.subList(0, choice.below(3)).forEach(SimPod::deleteVolume);
@@ -81,6 +96,7 @@ final class ReleaseOperator {
         heal();
         restoreIntoNewRelease();
         release.settle();
+        release.backups.check();
     }
 
     void scale(int replicas) {
@@ -106,7 +122,7 @@ final class ReleaseOperator {
             if (pod.volume == null) {
                 pod.volume =
                         new SimVolume(
-                                SimVolume.founderRecord(pod.ordinal, founders, backup),
+                                SimVolume.founderRecord(pod.ordinal, founders, backup.hash()),
                                 choice.bits(),
                                 0);
                 pod.volume.restore(backup);
@@ -123,14 +139,16 @@ final class ReleaseOperator {
     }
 
     private void shrinkRepairAndGrow() {
-        scale(1);
+        scale(2 + choice.below(2));
         release.runSeconds(15);
+        scale(1);
+        release.runSeconds(10);
         SimPod pod = release.pods.getFirst();
         SimPodMember member = pod.member;
         if (member != null && member.members().all().size() == 1) {
-            release.trace("repair pod 0");
+            release.count("repair pod 0");
             pod.kill();
-            member.volume.damageAndRepair(choice);
+            member.volume.damageAndRepair(choice, pod::wallClock);
         }
         scale(anyReplicas());
     }
@@ -147,7 +165,7 @@ final class ReleaseOperator {
         reinstall(anyReplicas());
         restore(anyFounders());
         release.acknowledged.clear();
-        backup.lines().forEach(release.acknowledged::add);
+        release.acknowledged.addAll(SimVolume.writesIn(backup.load()));
     }
 
     private void recoverFrom(SimPod survivor) {
@@ -157,8 +175,9 @@ final class ReleaseOperator {
         release.runSeconds(choice.below(20));
         survivor.kill();
         release.runSeconds(30);
-        release.require(
+        require(
                 survivor.isReady() && release.members().size() == 1,
+                "RL3",
                 "the forced pod does not serve alone");
         release.acknowledged.retainAll(surviving);
         release.pods.stream().filter(pod -> !pod.equals(survivor)).forEach(SimPod::deleteVolume);
@@ -187,20 +206,45 @@ final class ReleaseOperator {
             if (all || choice.happens(0.4)) {
                 release.trace("stop pod " + pod.ordinal);
                 pod.isHeld = true;
-                if (choice.happens(0.5)) {
-                    pod.kill();
-                } else {
-                    pod.terminate();
+                switch (choice.below(3)) {
+                    case 0 -> pod.kill();
+                    case 1 -> pod.cutPower();
+                    default -> pod.terminate();
                 }
             }
         }
     }
 
-    private void saveBackup() {
-        release.members().stream()
-                .filter(member -> !member.writes.isEmpty())
-                .findFirst()
-                .ifPresent(member -> backup = String.join("\n", member.writes));
+    /** Takes a member's snapshot, or replays a moment of any timeline. */
+    private void saveBackup() throws IOException {
+        if (choice.happens(0.3) && !release.members().isEmpty()) {
+            try (StoreImage store = release.members().getFirst().database.snapshot()) {
+                backup = StoreBytes.of(store);
+            }
+            return;
+        }
+        release.backups.healTarget();
+        List<StoreBytes> stores = release.backups.oracle.checkAllTimelines();
+        if (!stores.isEmpty()) {
+            release.count("continuous backup chosen for a restore");
+            backup = stores.get(choice.below(stores.size()));
+        }
+    }
+
+    /** These faults last across procedures. */
+    private void disturbBackup() {
+        if (choice.happens(0.3)) {
+            release.backups.disturbTarget();
+        } else if (choice.happens(0.4)) {
+            release.backups.healTarget();
+        }
+        if (choice.happens(0.15)) {
+            release.count("clock step");
+            // Whole days, so that the oracle can tell a wrong time from a true one.
+            anyPod().clockErrorMillis = Duration.ofDays(choice.below(5) - 2).toMillis();
+        } else if (choice.happens(0.3)) {
+            release.pods.forEach(pod -> pod.clockErrorMillis = 0);
+        }
     }
 
     private void disturb() {

@@ -1,9 +1,15 @@
 package io.jangada.simtools.kubernetes;
 
+import static io.jangada.simtools.backup.BackupViolation.require;
+
+import io.jangada.node.SnapshotPolicy;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.simtools.backup.BackupRun;
+import io.jangada.simtools.storage.RowTally;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -11,7 +17,7 @@ import java.util.TreeSet;
 
 /**
  * The pods, network, client and checks of one seed, on one thread and virtual time. A failed check
- * throws, with the trace.
+ * throws.
  */
 final class SimRelease {
     static final int PODS = 5;
@@ -20,13 +26,24 @@ final class SimRelease {
     private static final int TICKS_PER_SECOND = 10;
 
     private static final int SETTLE_SECONDS_MAX = 180;
+    private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
+    private static final SnapshotPolicy FREQUENT_SNAPSHOTS =
+            new SnapshotPolicy(
+                    1 << 20,
+                    25,
+                    SnapshotPolicy.DEFAULT.time(),
+                    1 << 20,
+                    5,
+                    1 << 20,
+                    SnapshotPolicy.DEFAULT.fetchTimeout());
 
     final Choice choice;
     final SimApiServer api;
     final List<SimPod> pods = new ArrayList<>();
     final List<Runnable> inFlight = new ArrayList<>();
     final Set<String> acknowledged = new TreeSet<>();
-    final List<String> events = new ArrayList<>();
+    final SimBackupService backups;
+    final SnapshotPolicy snapshots;
 
     /** One bit for each pod, which says on which side of the partition it is. */
     int partition;
@@ -40,13 +57,15 @@ final class SimRelease {
      */
     long installation;
 
-    private final long seed;
+    private final RowTally tally;
     private long ticks;
 
-    SimRelease(long seed) {
-        this.seed = seed;
-        this.choice = KeyedRandom.of(seed, "release", 0);
+    SimRelease(BackupRun run) {
+        this.tally = run.tally();
+        this.choice = KeyedRandom.of(run.seed(), "release", 0);
         this.api = new SimApiServer(choice);
+        this.snapshots = choice.happens(0.5) ? SnapshotPolicy.DEFAULT : FREQUENT_SNAPSHOTS;
+        this.backups = new SimBackupService(this, run);
         for (int ordinal = 0; ordinal < PODS; ordinal++) {
             pods.add(new SimPod(this, ordinal));
         }
@@ -54,6 +73,10 @@ final class SimRelease {
 
     long now() {
         return ticks * (1_000_000_000 / TICKS_PER_SECOND);
+    }
+
+    Instant trueTime() {
+        return START.plusNanos(now());
     }
 
     boolean connects(int from, int to) {
@@ -84,22 +107,33 @@ final class SimRelease {
     }
 
     void runSeconds(long seconds) {
-        for (long left = seconds * TICKS_PER_SECOND; left > 0; left--) {
-            ticks++;
-            inFlight.forEach(Runnable::run);
-            inFlight.clear();
-            pods.forEach(SimPod::tick);
-            List<SimPodMember> ready = members();
-            ready.removeIf(member -> !member.isReady());
-            for (SimPodMember member : ready) {
-                require(
-                        member.volume.history == ready.getFirst().volume.history,
-                        "two histories are ready behind the Service");
-            }
-            if (!ready.isEmpty() && choice.happens(0.03)) {
-                ready.get(choice.below(ready.size())).write("w" + ticks);
-            }
+        long end = ticks + seconds * TICKS_PER_SECOND;
+        while (ticks < end) {
+            tick();
         }
+    }
+
+    /** A backup that blocks calls this from within. */
+    void tick() {
+        ticks++;
+        inFlight.forEach(Runnable::run);
+        inFlight.clear();
+        pods.forEach(SimPod::tick);
+        List<SimPodMember> ready = members();
+        ready.removeIf(member -> !member.isReady());
+        for (SimPodMember member : ready) {
+            require(
+                    member.volume.history == ready.getFirst().volume.history,
+                    "RL2",
+                    "two histories are ready behind the Service");
+        }
+        if (!ready.isEmpty() && choice.happens(0.03)) {
+            ready.get(choice.below(ready.size())).write(SimVolume.WRITE_PREFIX + ticks);
+        }
+        if (!ready.isEmpty() && choice.happens(0.03)) {
+            ready.get(choice.below(ready.size())).proposeRandom();
+        }
+        members().forEach(member -> member.backup.tick());
     }
 
     /**
@@ -110,7 +144,10 @@ final class SimRelease {
         Set<String> expected = Set.copyOf(acknowledged);
         int seconds = 0;
         do {
-            require(seconds++ < SETTLE_SECONDS_MAX, "the pods are not all ready with all writes");
+            require(
+                    seconds++ < SETTLE_SECONDS_MAX,
+                    "RL3",
+                    "the pods are not all ready with all writes");
             runSeconds(1);
         } while (!isSettled(expected));
     }
@@ -123,7 +160,8 @@ final class SimRelease {
                                 member.describeCluster() != null
                                         && member.members().voters().size() == api.replicas
                                         && member.members().learners().isEmpty()
-                                        && member.writes.containsAll(expected));
+                                        && SimVolume.writesIn(member.database.store())
+                                                .containsAll(expected));
     }
 
     void onReplaced(int ordinal, SimVolume old, boolean isDeleted) {
@@ -138,17 +176,15 @@ final class SimRelease {
                 lost.removeAll(pod.volume.writes);
             }
         }
-        require(lost.isEmpty(), "a pod deleted the last copy of " + lost);
+        require(lost.isEmpty(), "RL1", "a pod deleted the last copy of " + lost);
     }
 
     void trace(String event) {
-        events.add(now() / 1_000_000 + " ms: " + event);
+        backups.oracle.trace(event);
     }
 
-    void require(boolean holds, String violation) {
-        if (!holds) {
-            throw new AssertionError(
-                    "seed %d: %s%n%s".formatted(seed, violation, String.join("\n", events)));
-        }
+    void count(String event) {
+        trace(event);
+        tally.count(event);
     }
 }

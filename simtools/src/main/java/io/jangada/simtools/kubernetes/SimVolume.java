@@ -1,8 +1,18 @@
 package io.jangada.simtools.kubernetes;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.jangada.backup.archive.ChangeSpool;
+import io.jangada.database.DurableDatabase;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.offline.ForcedCluster;
 import io.jangada.kubernetes.PodVolume;
+import io.jangada.kv.Key;
+import io.jangada.kv.Range;
+import io.jangada.kv.Result;
+import io.jangada.kv.Span;
+import io.jangada.kv.Store;
+import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Image;
 import io.jangada.node.Seed;
@@ -13,14 +23,16 @@ import io.jangada.node.storage.NewCluster;
 import io.jangada.node.storage.Opening;
 import io.jangada.node.storage.Recovery;
 import io.jangada.node.storage.Repair;
-import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.disk.StoredRecord;
+import io.jangada.simtools.backup.MemorySpoolDisk;
+import io.jangada.simtools.backup.StoreBytes;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -35,6 +47,11 @@ import java.util.stream.IntStream;
 final class SimVolume {
     static final Limits LIMITS = new Limits(524288, 16384, 2048, 65536, 4096, 65536, 16, 4096);
 
+    /** Starts the keys that the checks follow, which no command deletes. */
+    static final String WRITE_PREFIX = "a";
+
+    final MemoryEngineDirectory engines = new MemoryEngineDirectory();
+    final MemorySpoolDisk spool = new MemorySpoolDisk();
     final SimDisk disk = new SimDisk(SimDisk.Faults.NONE, SimDisk.Later.AT_ONCE);
     final long incarnation;
     final SortedMap<ServerId, Long> peers = new TreeMap<>();
@@ -84,31 +101,51 @@ final class SimVolume {
         return Identity.expected(record.clusterId(), record.memberId(), incarnation, record.name());
     }
 
-    void restore(String backup) {
+    static List<String> writesIn(Store store) {
+        var found =
+                (Result.RangeResult)
+                        store.range(Range.of(Span.prefix(Key.of(WRITE_PREFIX))).withKeysOnly());
+        return found.kvs().stream()
+                .map(pair -> UTF_8.decode(pair.key().buffer()).toString())
+                .toList();
+    }
+
+    void restore(StoreBytes backup) {
         try {
             Seed.bootstrap(
                     disk,
                     identity(),
                     record.initialConfiguration(),
-                    Image.of(Bytes.utf8(backup)),
+                    Image.of(backup.bytes()),
                     ClusterVersion.LATEST,
                     new LogPosition(1, 1),
                     LIMITS);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
-        backup.lines().forEach(writes::add);
+        writes.addAll(writesIn(backup.load()));
+    }
+
+    DurableDatabase openDatabase() {
+        DurableDatabase database = new DurableDatabase(engines, 1 << 16);
+        database.open();
+        if (!database.isDurable()) {
+            database.startOnDisk();
+        }
+        return database;
     }
 
     /** Recovers the storage, and treats {@code --force-new-cluster} as the server does. */
-    Opening open(boolean forceNewCluster, List<String> urls, Choice choice) {
+    Opening open(
+            DurableDatabase database, boolean forceNewCluster, List<String> urls, Choice choice) {
         wasStarted = true;
         boolean wasForced = record.mode() == ClusterRecord.Mode.FORCED;
         if (forceNewCluster && !wasForced) {
             NewCluster cluster =
                     new NewCluster(
                             choice.bits(), new ForcedCluster(record, urls).create().members());
-            Opening forced = Recovery.forceNewCluster(disk, identity(), cluster, LIMITS);
+            Opening forced =
+                    Recovery.forceNewCluster(disk, identity(), cluster, LIMITS, database::position);
             if (forced instanceof Opening.Recovered) {
                 record =
                         record.withClusterId(cluster.clusterId())
@@ -125,11 +162,14 @@ final class SimVolume {
         if (wasForced && !forceNewCluster) {
             record = record.withMode(ClusterRecord.Mode.KEPT, record.knownMembers());
         }
-        return Recovery.open(disk, identity(), record.isOnlyMember(), LIMITS);
+        return Recovery.open(disk, identity(), record.isOnlyMember(), LIMITS, database::position);
     }
 
-    /** Damages an entry, and perhaps loses the snapshots. The repair then truncates the log. */
-    void damageAndRepair(Choice choice) {
+    /**
+     * Damages an entry, and perhaps loses the snapshots and the store. The repair then truncates
+     * the log.
+     */
+    void damageAndRepair(Choice choice, InstantSource wallClock) {
         List<StoredRecord> entries =
                 StoredRecord.readAll(disk).stream().filter(StoredRecord::isEntry).toList();
         if (entries.isEmpty()) {
@@ -138,9 +178,12 @@ final class SimVolume {
         entries.get((int) choice.spread(1, entries.size()) - 1).damage(disk, choice);
         if (choice.happens(0.7)) {
             disk.files().stream().filter(file -> file.startsWith("snap")).forEach(disk::remove);
+            engines.setAside();
         }
-        try (disk) {
-            Repair.carryOut(disk, identity(), true);
+        try (disk;
+                DurableDatabase database = openDatabase()) {
+            ChangeSpool.markRewritten(spool, wallClock);
+            Repair.carryOut(disk, identity(), true, database.position());
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
