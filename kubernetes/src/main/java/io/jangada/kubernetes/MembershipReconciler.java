@@ -57,7 +57,8 @@ public final class MembershipReconciler implements Part {
     public boolean turn() {
         try {
             PodVolume.Data data = member.readVolume();
-            MembershipState state = api.update(current -> announce(current, data));
+            boolean wasRepaired = member.wasRepaired();
+            MembershipState state = api.update(current -> announce(current, data, wasRepaired));
             if (state.excludes(data)) {
                 member.halt(HistoryGate.otherHistory(data).reason());
             } else if (leads() && stepInFlight.isDone()) {
@@ -79,11 +80,13 @@ public final class MembershipReconciler implements Part {
      * A join request left by an earlier start would get this member replaced at its next restart.
      * Restored members have no cluster before their first leader, and the rest still need the file.
      */
-    private MembershipState announce(MembershipState state, PodVolume.Data data) {
+    private MembershipState announce(
+            MembershipState state, PodVolume.Data data, boolean wasRepaired) {
         if (state.excludes(data)) {
             return state;
         }
         MembershipState next = state.withMember(data).withoutJoinRequest(set.ownName());
+        next = wasRepaired ? next.asRepaired() : next;
         return member.status().leader() == null ? next : next.asFounded();
     }
 

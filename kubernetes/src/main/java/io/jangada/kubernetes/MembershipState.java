@@ -40,6 +40,9 @@ public record MembershipState(Map<String, String> entries) {
     /** The same ID, once the leader has found it among the removed ones. */
     private static final String REMOVED = "removed.";
 
+    /** Present once a repaired directory has run in this release. */
+    private static final String REPAIRED = "repaired";
+
     private static final Pattern NUMBER = Pattern.compile("[0-9a-f]{1,16}");
 
     public MembershipState {
@@ -150,8 +153,13 @@ public record MembershipState(Map<String, String> entries) {
         return with(REMOVED + pod, Long.toHexString(former.value()));
     }
 
+    MembershipState asRepaired() {
+        return with(REPAIRED, "true");
+    }
+
+    /** A repair can lose a member's last writes with its removal, which the leader then repeats. */
     boolean isRemovalConfirmed(String pod, ServerId former) {
-        return former.equals(memberId(REMOVED + pod));
+        return !entries.containsKey(REPAIRED) && former.equals(memberId(REMOVED + pod));
     }
 
     private MembershipState with(String key, @Nullable String value) {

@@ -37,6 +37,9 @@ public interface PodMember {
     /** Reads the member's data directory, which blocks. */
     PodVolume.Data readVolume() throws IOException;
 
+    /** Whether the directory holds files that a repair has discarded. It blocks. */
+    boolean wasRepaired() throws IOException;
+
     /** Ends the member's process at once. */
     void halt(String reason);
 }

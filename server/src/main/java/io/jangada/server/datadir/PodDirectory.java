@@ -4,6 +4,7 @@ import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.kubernetes.EntryDecision;
 import io.jangada.kubernetes.PodVolume;
+import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.DurableText;
@@ -14,6 +15,7 @@ import io.jangada.server.config.StartupException;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -59,6 +61,15 @@ public record PodDirectory(ServerConfig config) {
                 peers,
                 wasStarted,
                 RemovalMarker.exists(path, record));
+    }
+
+    public boolean wasRepaired() throws IOException {
+        try (DirectoryStream<Path> discarded =
+                Files.newDirectoryStream(
+                        config.dataDir().resolve(DataDirectory.MEMBER),
+                        FileLayout.DISCARDED_PREFIX + "*")) {
+            return discarded.iterator().hasNext();
+        }
     }
 
     /** Reads a directory that this process has opened. */

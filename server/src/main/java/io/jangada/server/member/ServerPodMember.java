@@ -72,6 +72,11 @@ record ServerPodMember(Node<?> node, MemberView view, PodDirectory directory, St
     }
 
     @Override
+    public boolean wasRepaired() throws IOException {
+        return directory.wasRepaired();
+    }
+
+    @Override
     public void halt(String reason) {
         stop.fatal(reason, null);
     }

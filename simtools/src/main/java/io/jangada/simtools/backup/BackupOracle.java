@@ -193,7 +193,12 @@ public final class BackupOracle {
             restoreListed(timeline, new RestorePoint.EndOf(span));
             if (report.clockWarning() == null
                     && namedMoments(timeline).allMatch(this::hasTrueTime)) {
-                Moment listed = choice.happens(0.5) ? span.first() : span.last();
+                // A damaged file can end a span at a time that its intact start shows to be
+                // unclear.
+                Moment listed =
+                        choice.happens(0.5) || !target.damaged.isEmpty()
+                                ? span.first()
+                                : span.last();
                 restoreListed(timeline, new RestorePoint.AtTime(listed.time()));
             }
         }

@@ -21,6 +21,7 @@ import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
 import io.jangada.node.Transport.Receiver;
 import io.jangada.node.VersionSupport;
+import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.storage.Lane;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.Malformed;
@@ -216,6 +217,12 @@ final class SimPodMember implements PodMember {
     @Override
     public PodVolume.Data readVolume() {
         return volume.read();
+    }
+
+    @Override
+    public boolean wasRepaired() {
+        return volume.disk.files().stream()
+                .anyMatch(file -> file.startsWith(FileLayout.DISCARDED_PREFIX));
     }
 
     @Override

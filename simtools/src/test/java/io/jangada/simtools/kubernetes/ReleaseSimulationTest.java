@@ -125,15 +125,42 @@ final class ReleaseSimulationTest {
         operator.scale(1);
         release.settle();
 
-        first.kill();
-        volume.disk.replaceWith(earlier);
-        volume.engines.setAside();
-        volume.history++;
-        ChangeSpool.markRewritten(volume.spool, first::wallClock);
-        volume.writes.clear();
+        setBack(first, earlier);
         operator.scale(2);
         release.runSeconds(30);
         assertThat(release.pods.get(1).waitReason).contains("remembers that removal");
+    }
+
+    @Test
+    void removalThatIsRepeatedAfterARepairDeletesNothing() throws IOException {
+        operator.scale(2);
+        SimPod first = release.pods.getFirst();
+        while (first.member == null || first.member.members().learners().isEmpty()) {
+            release.tick();
+        }
+        SimVolume volume = requireNonNull(first.volume);
+        SimDisk withLearner = volume.disk.copy();
+        release.runSeconds(30);
+        operator.scale(1);
+        release.settle();
+
+        setBack(first, withLearner);
+        volume.disk.create("cut-1", 0);
+        release.runSeconds(20);
+        operator.scale(2);
+        release.runSeconds(20);
+
+        assertThat(release.volumesMovedAside).isOne();
+    }
+
+    private static void setBack(SimPod pod, SimDisk earlier) throws IOException {
+        pod.kill();
+        SimVolume volume = requireNonNull(pod.volume);
+        volume.disk.replaceWith(earlier);
+        volume.engines.setAside();
+        volume.history++;
+        volume.writes.clear();
+        ChangeSpool.markRewritten(volume.spool, pod::wallClock);
     }
 
     @Test
