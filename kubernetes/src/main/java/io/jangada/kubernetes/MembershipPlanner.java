@@ -64,6 +64,26 @@ record MembershipPlanner(
                 .orElse(new Idle());
     }
 
+    /**
+     * Records which surplus members follow the log, which must precede their removal. A cluster
+     * that is set back may repeat a removal without the member's last writes, but that member is
+     * then silent.
+     */
+    MembershipState recordLeaving(MembershipState state) {
+        MembershipState next = state;
+        for (int pod = 0; pod < StatefulSetConfig.MEMBERS_MAX; pod++) {
+            ServerId id = memberOf(pod);
+            if (id != null
+                    && (pod >= wanted() || id.equals(state.leavingInSync(set.podName(pod))))) {
+                next =
+                        next.withLeavingInSync(
+                                set.podName(pod),
+                                pod >= wanted() && healthy.contains(id) ? id : null);
+            }
+        }
+        return next;
+    }
+
     private int wanted() {
         return Math.min(replicas, StatefulSetConfig.MEMBERS_MAX);
     }

@@ -86,7 +86,8 @@ public final class MembershipReconciler implements Part {
             return state;
         }
         MembershipState next = state.withMember(data).withoutJoinRequest(set.ownName());
-        next = wasRepaired ? next.asRepaired() : next;
+        // A repair may have discarded entries that a member received just after its removal.
+        next = wasRepaired ? next.withNoneInSync() : next;
         return member.status().leader() == null ? next : next.asFounded();
     }
 
@@ -96,8 +97,8 @@ public final class MembershipReconciler implements Part {
     }
 
     /**
-     * Returns the join requests that may be granted. A cluster that has applied the removal of a
-     * pod's former member has applied all earlier writes too, so the pod may delete them.
+     * Returns the join requests that may be granted. A cluster that does not remember the removal
+     * of a pod's former member may lack its writes.
      */
     private Map<String, ServerId> checkJoinRequests(MembershipState state, int replicas)
             throws IOException {
@@ -156,6 +157,9 @@ public final class MembershipReconciler implements Part {
                         self,
                         responsive,
                         healthy);
+        if (!planner.recordLeaving(state).equals(state)) {
+            api.update(planner::recordLeaving);
+        }
         switch (planner.next()) {
             case MembershipPlanner.Idle() -> {}
             case MembershipPlanner.Blocked(String reason) -> log.report(reason);

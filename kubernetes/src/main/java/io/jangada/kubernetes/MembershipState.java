@@ -40,8 +40,8 @@ public record MembershipState(Map<String, String> entries) {
     /** The same ID, once the leader has found it among the removed ones. */
     private static final String REMOVED = "removed.";
 
-    /** Present once a repaired directory has run in this release. */
-    private static final String REPAIRED = "repaired";
+    /** The ID of a member that followed the leader's log when its pod was scaled away. */
+    private static final String IN_SYNC = "in-sync.";
 
     private static final Pattern NUMBER = Pattern.compile("[0-9a-f]{1,16}");
 
@@ -153,13 +153,23 @@ public record MembershipState(Map<String, String> entries) {
         return with(REMOVED + pod, Long.toHexString(former.value()));
     }
 
-    MembershipState asRepaired() {
-        return with(REPAIRED, "true");
+    @Nullable ServerId leavingInSync(String pod) {
+        return memberId(IN_SYNC + pod);
     }
 
-    /** A repair can lose a member's last writes with its removal, which the leader then repeats. */
+    MembershipState withLeavingInSync(String pod, @Nullable ServerId id) {
+        return with(IN_SYNC + pod, id == null ? null : Long.toHexString(id.value()));
+    }
+
+    MembershipState withNoneInSync() {
+        Map<String, String> next = new TreeMap<>(entries);
+        next.keySet().removeIf(key -> key.startsWith(IN_SYNC));
+        return new MembershipState(next);
+    }
+
+    /** Whether the cluster remembers a removal at which it had all that the member has. */
     boolean isRemovalConfirmed(String pod, ServerId former) {
-        return !entries.containsKey(REPAIRED) && former.equals(memberId(REMOVED + pod));
+        return former.equals(leavingInSync(pod)) && former.equals(memberId(REMOVED + pod));
     }
 
     private MembershipState with(String key, @Nullable String value) {

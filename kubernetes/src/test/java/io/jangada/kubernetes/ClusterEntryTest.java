@@ -161,13 +161,15 @@ final class ClusterEntryTest {
 
     @Test
     void deletionNeedsBothTheHistoryAndTheLeadersConfirmation() {
-        MembershipState unrecorded = set.state.asFounded();
+        MembershipState unrecorded = set.state.asFounded().withLeavingInSync("db-1", id(1));
         set.state = unrecorded.withConfirmedRemoval("db-1", id(1));
         assertThat(mayDeleteOnceAdded(REMOVED)).isFalse();
         set.state = unrecorded.withMember(FOUNDER);
         assertThat(mayDeleteOnceAdded(REMOVED)).isFalse();
         set.state = set.state.withConfirmedRemoval("db-1", id(1));
         assertThat(mayDeleteOnceAdded(REMOVED)).isTrue();
+        set.state = set.state.withNoneInSync();
+        assertThat(mayDeleteOnceAdded(REMOVED)).isFalse();
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.jangada.database.Database;
 import io.jangada.database.StoreImage;
 import io.jangada.kubernetes.MembershipState;
 import io.jangada.sim.chance.Choice;
+import io.jangada.sim.disk.SimDisk;
 import io.jangada.simtools.backup.BackupLoad;
 import io.jangada.simtools.backup.StoreBytes;
 
@@ -65,7 +66,6 @@ final class ReleaseOperator {
             heal();
             release.settle();
         }
-        require(release.volumesMovedAside == 0, "RL3", "a pod kept data that the cluster has");
         release.backups.check();
     }
 
@@ -80,7 +80,7 @@ final class ReleaseOperator {
                 case 1 -> anyPod().deleteVolume();
                 case 2 -> disturb();
                 case 3 -> force(anyPod());
-                case 4, 9, 10 -> shrinkRepairAndGrow();
+                case 4, 9, 10 -> shrinkSetBackAndGrow();
                 case 5 -> saveBackup();
                 case 6, 7, 8 -> {
                     release.pods.subList(0, choice.below(3)).forEach(SimPod::deleteVolume);
@@ -138,17 +138,28 @@ final class ReleaseOperator {
         }
     }
 
-    private void shrinkRepairAndGrow() {
+    private void shrinkSetBackAndGrow() throws IOException {
+        SimPod pod = release.pods.getFirst();
         scale(2 + choice.below(2));
-        release.runSeconds(15);
+        release.runSeconds(choice.below(8));
+        SimPodMember before = pod.member;
+        SimDisk earlier =
+                before != null && before.members().voters().size() == 1
+                        ? before.volume.disk.copy()
+                        : null;
+        release.runSeconds(12);
         scale(1);
         release.runSeconds(10);
-        SimPod pod = release.pods.getFirst();
         SimPodMember member = pod.member;
         if (member != null && member.members().all().size() == 1) {
-            release.count("repair pod 0");
-            pod.kill();
-            member.volume.damageAndRepair(choice, pod::wallClock);
+            if (earlier != null && member.equals(before) && choice.happens(0.7)) {
+                pod.rollBack(earlier);
+            } else {
+                release.count("repair pod 0");
+                pod.kill();
+                member.volume.damageAndRepair(choice, pod::wallClock);
+            }
+            release.runSeconds(choice.below(15));
         }
         scale(anyReplicas());
     }

@@ -2,6 +2,7 @@ package io.jangada.simtools.kubernetes;
 
 import static java.util.Objects.requireNonNull;
 
+import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.database.DurableDatabase;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.kubernetes.ClusterEntry;
@@ -13,10 +14,12 @@ import io.jangada.kubernetes.PodVolume;
 import io.jangada.kubernetes.StatefulSetConfig;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.ServerId;
+import io.jangada.sim.disk.SimDisk;
 import io.jangada.transport.Joining;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -144,6 +147,19 @@ final class SimPod implements PeerSurvey {
             volume.disk.powerCut(release.choice, false);
             volume.spool.cutPower(release.choice);
         }
+    }
+
+    /** Puts an earlier copy of its log back, from which the member builds its store again. */
+    void rollBack(SimDisk earlier) throws IOException {
+        release.count("volume rolled back");
+        kill();
+        SimVolume own = requireNonNull(volume);
+        own.disk.replaceWith(earlier);
+        own.engines.setAside();
+        own.history++;
+        own.writes.clear();
+        // The backup's own simulation draws the rollbacks that leave no mark.
+        ChangeSpool.markRewritten(own.spool, this::wallClock);
     }
 
     void deleteVolume() {

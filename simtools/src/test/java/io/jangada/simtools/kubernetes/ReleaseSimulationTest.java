@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Objects.requireNonNull;
 
-import io.jangada.backup.archive.ChangeSpool;
 import io.jangada.sim.disk.SimDisk;
 import io.jangada.simtools.Main;
 import io.jangada.simtools.backup.BackupRun;
@@ -125,14 +124,14 @@ final class ReleaseSimulationTest {
         operator.scale(1);
         release.settle();
 
-        setBack(first, earlier);
+        first.rollBack(earlier);
         operator.scale(2);
         release.runSeconds(30);
         assertThat(release.pods.get(1).waitReason).contains("remembers that removal");
     }
 
     @Test
-    void removalThatIsRepeatedAfterARepairDeletesNothing() throws IOException {
+    void removalThatIsRepeatedAfterARollbackDeletesNothing() throws IOException {
         operator.scale(2);
         SimPod first = release.pods.getFirst();
         while (first.member == null || first.member.members().learners().isEmpty()) {
@@ -144,8 +143,7 @@ final class ReleaseSimulationTest {
         operator.scale(1);
         release.settle();
 
-        setBack(first, withLearner);
-        volume.disk.create("cut-1", 0);
+        first.rollBack(withLearner);
         release.runSeconds(20);
         operator.scale(2);
         release.runSeconds(20);
@@ -153,14 +151,22 @@ final class ReleaseSimulationTest {
         assertThat(release.volumesMovedAside).isOne();
     }
 
-    private static void setBack(SimPod pod, SimDisk earlier) throws IOException {
-        pod.kill();
-        SimVolume volume = requireNonNull(pod.volume);
-        volume.disk.replaceWith(earlier);
-        volume.engines.setAside();
-        volume.history++;
-        volume.writes.clear();
-        ChangeSpool.markRewritten(volume.spool, pod::wallClock);
+    @ParameterizedTest
+    @CsvSource({"false, 0", "true, 2"})
+    void podsThatLeftInSyncDeleteTheirDataUnlessAVolumeWasRepaired(boolean repairs, int kept)
+            throws IOException {
+        operator.scale(3);
+        release.settle();
+        release.runSeconds(5);
+        operator.scale(1);
+        release.settle();
+        if (repairs) {
+            requireNonNull(release.pods.getFirst().volume).disk.create("cut-1", 0);
+        }
+        operator.scale(3);
+        release.settle();
+
+        assertThat(release.volumesMovedAside).isEqualTo(kept);
     }
 
     @Test
