@@ -108,7 +108,7 @@ final class BackupCipher {
                 throw transfer.getCause();
             } catch (IOException _) {
                 throw new DamagedFileException(
-                        "its ciphertext is corrupt or truncated after byte " + position);
+                        "its encrypted block at byte " + position + " is corrupt or truncated");
             }
         }
 

@@ -63,6 +63,14 @@ public final class BackupKeys {
                 defect + "; a key is a line of 32 random bytes, from \"openssl rand -base64 32\"");
     }
 
+    /** Names the key for new files, and reveals nothing of it. */
+    public String describe() {
+        BackupCipher cipher = primary();
+        return cipher == null
+                ? "not encrypted"
+                : "encrypted with the key %016x".formatted(cipher.header().keyId());
+    }
+
     /** The key for new files, or null if they stay unencrypted. */
     @Nullable BackupCipher primary() {
         return ciphers.isEmpty() ? null : ciphers.getFirst();

@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Schedules the leader's work that no upload may wait for: retention, and reading the files back.
@@ -25,6 +26,9 @@ final class BackupUpkeep implements Part {
     private static final long DISCARD_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
     private static final long PAUSE_MIN_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long PAUSE_MAX_NANOS = TimeUnit.DAYS.toNanos(1);
+
+    /** More files wait for the next pass to be replaced. */
+    private static final int BROKEN_MAX = 256;
 
     /** The pause after a pass, for each of its steps. Targets charge for requests and traffic. */
     private static final long PAUSE_PER_STEP_NANOS = 50 * STEP_NANOS;
@@ -45,7 +49,7 @@ final class BackupUpkeep implements Part {
     private final BackupFailures failures;
 
     // Shared with the uploader.
-    private final AtomicReference<BackupVerifier.@Nullable Broken> broken = new AtomicReference<>();
+    private final Queue<BackupVerifier.Broken> broken = new ArrayBlockingQueue<>(BROKEN_MAX);
     private final AtomicLong damagedFiles = new AtomicLong();
     private volatile @Nullable Stored stored;
     private volatile @Nullable Instant lastVerified;
@@ -76,7 +80,7 @@ final class BackupUpkeep implements Part {
     }
 
     BackupVerifier.@Nullable Broken takeDamage() {
-        return broken.getAndSet(null);
+        return broken.poll();
     }
 
     @Nullable Instant lastVerified() {
@@ -152,7 +156,8 @@ final class BackupUpkeep implements Part {
                             defect -> {
                                 damagedFiles.incrementAndGet();
                                 LOG.log(Level.WARNING, "continuous backup: " + defect);
-                            });
+                            },
+                            broken::offer);
             workers =
                     new Workers(
                             timeline,
@@ -174,7 +179,7 @@ final class BackupUpkeep implements Part {
         }
         if (finding instanceof BackupVerifier.Broken damage) {
             failures.onFailure(Task.VERIFY, damage.defect());
-            broken.set(damage);
+            broken.offer(damage);
             steps = 0;
             damageBackoffNanos = Math.clamp(2 * damageBackoffNanos, RETRY_NANOS, PAUSE_MAX_NANOS);
             return damageBackoffNanos;

@@ -211,7 +211,9 @@ public final class BackupUploader implements Part, AutoCloseable {
         failures.attempt(Task.CLOCK, () -> clockSteps.upload(current.timeline()));
         long applied = spool.coverage().lastIndex();
         if (source.isLeader()) {
-            replaceDamagedFile(current);
+            for (var damage = upkeep.takeDamage(); damage != null; damage = upkeep.takeDamage()) {
+                replaceDamagedFile(current, damage);
+            }
             jobs.startIfDue(current, applied);
         }
         Uploaded uploaded = current.uploadChanges(Long.MAX_VALUE);
@@ -223,14 +225,18 @@ public final class BackupUploader implements Part, AutoCloseable {
         return uploaded == Uploaded.SOME;
     }
 
-    private void replaceDamagedFile(TimelineWriter current) throws IOException {
-        BackupVerifier.Broken damage = upkeep.takeDamage();
-        if (damage != null && damage.timeline().equals(current.timeline())) {
+    private void replaceDamagedFile(TimelineWriter current, BackupVerifier.Broken damage)
+            throws IOException {
+        if (!damage.timeline().equals(current.timeline())) {
+            return;
+        }
+        ChangeFile file = damage.file();
+        FullBackup full = current.full();
+        if (file == null || full == null || file.last().index() > full.moment().index()) {
             jobs.requestFull();
-            ChangeFile file = damage.file();
-            if (file != null) {
-                current.uploadAgain(file);
-            }
+        }
+        if (file != null) {
+            current.uploadAgain(file);
         }
     }
 

@@ -10,8 +10,8 @@ import java.util.SequencedSet;
 import java.util.function.Consumer;
 
 /**
- * Reads back what a timeline's newest moment needs: the newest full backup, and the changes since.
- * One such pass takes many small steps.
+ * Reads back a timeline's newest full backup, and the changes since the one before it, whose last
+ * files no earlier pass has seen. One such pass takes many small steps.
  */
 final class BackupVerifier {
     static final long STEP_BYTES = 4 << 20;
@@ -26,7 +26,7 @@ final class BackupVerifier {
     record Intact() implements Finding {}
 
     /**
-     * The newest moment cannot be restored from the newest full backup.
+     * A damaged file that no other file replaces.
      *
      * @param file null unless a file of changes is damaged
      */
@@ -34,6 +34,7 @@ final class BackupVerifier {
 
     private final Timeline timeline;
     private final Consumer<String> onDamage;
+    private final Consumer<Broken> onOlderBroken;
     private final SequencedSet<String> damaged = new LinkedHashSet<>();
     private long allowedBytes;
 
@@ -48,10 +49,13 @@ final class BackupVerifier {
 
     /**
      * @param onDamage is called once for each corrupt file, with its location and the cause
+     * @param onOlderBroken receives the files that the newest moment does not need, which end no
+     *     pass
      */
-    BackupVerifier(Timeline timeline, Consumer<String> onDamage) {
+    BackupVerifier(Timeline timeline, Consumer<String> onDamage, Consumer<Broken> onOlderBroken) {
         this.timeline = timeline;
         this.onDamage = onDamage;
+        this.onOlderBroken = onOlderBroken;
     }
 
     /** Reads a whole full backup at once, and returns whether it is intact. */
@@ -80,7 +84,10 @@ final class BackupVerifier {
             FullBackup base = full == null ? begin(restorableIndex) : full;
             Finding finding = null;
             while (finding == null && allowedBytes > 0) {
-                finding = listing == null ? readPieceOf(base) : readNextFile(listing);
+                finding =
+                        listing == null
+                                ? readPieceOf(base)
+                                : readNextFile(listing, base.moment().index());
             }
             continues = finding == null;
             return finding;
@@ -97,13 +104,14 @@ final class BackupVerifier {
             throw new IOException(timeline + " lists no full backup");
         }
         firstFolder = TimelineTail.firstFolder(fulls);
-        position = fulls.getLast().moment().index();
+        long newest = fulls.getLast().moment().index();
+        position = firstFolder > 0 ? firstFolder : newest;
         endIndex = restorableIndex;
         // An idle cluster replaces a damaged full backup by one with the same index.
         full =
                 fulls.reversed().stream()
                         .filter(each ->
-                                each.moment().index() == position && !damaged.contains(each.path()))
+                                each.moment().index() == newest && !damaged.contains(each.path()))
                         .findFirst()
                         .orElse(fulls.getLast());
         return full;
@@ -124,21 +132,28 @@ final class BackupVerifier {
         }
     }
 
-    private @Nullable Finding readNextFile(ChangeListing files) throws IOException {
+    private @Nullable Finding readNextFile(ChangeListing files, long fullIndex) throws IOException {
         if (position >= endIndex) {
             return new Intact();
         }
         ChangeFile file = files.next();
-        if (file == null || file.afterIndex() > position) {
+        long nextStart = file == null ? endIndex : file.afterIndex();
+        if (nextStart > position) {
             ChangeFile needed = lastDamage == null ? null : lastDamage.file();
-            if (needed != null && needed.continues(position)) {
-                return lastDamage;
+            if (lastDamage != null && needed != null && needed.continues(position)) {
+                if (needed.last().index() > fullIndex) {
+                    return lastDamage;
+                }
+                onOlderBroken.accept(lastDamage);
             }
-            // The uploader's next review replaces missing files.
-            throw new NoSuchFileException(
-                    "the changes after entry " + position + " in " + timeline);
+            if (nextStart > fullIndex) {
+                // The uploader's next review replaces missing files.
+                throw new NoSuchFileException(
+                        "the changes after entry " + position + " in " + timeline);
+            }
+            position = nextStart;
         }
-        if (file.continues(position)) {
+        if (file != null && file.continues(position)) {
             allowedBytes -= FILE_BYTES_MIN;
             try (ChangeReader reader = timeline.open(file)) {
                 allowedBytes -=
@@ -165,7 +180,7 @@ final class BackupVerifier {
 
     /** Ends the pass in progress if it has begun before the full backup at {@code index}. */
     void onDeletingBefore(long index) {
-        if (full != null && full.moment().index() < index) {
+        if (full != null && Math.min(position, full.moment().index()) < index) {
             endPass();
         }
     }

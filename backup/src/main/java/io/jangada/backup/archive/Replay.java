@@ -259,8 +259,8 @@ public final class Replay {
         boolean isReached = point.isReachedBy(reached);
         if (later != null) {
             String gap =
-                    "the changes between entry %d and %s are missing"
-                            .formatted(reached.index(), timeline.locate(later));
+                    "the changes between revision %d and %s are missing"
+                            .formatted(reached.revision(), timeline.locate(later));
             if (!isReached) {
                 throw stopsShort(gap);
             }

@@ -68,6 +68,7 @@ final class ContinuousBackup implements AutoCloseable {
             ChangeSpool spool,
             ReplicaBackupSource source) {
         this.source = source;
+        LOG.log(Level.INFO, "new files of the continuous backup are " + config.keys().describe());
         uploader =
                 new BackupUploader(
                         config.openTarget(dataDir),

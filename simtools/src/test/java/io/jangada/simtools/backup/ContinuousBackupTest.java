@@ -619,6 +619,24 @@ final class ContinuousBackupTest {
         }
     }
 
+    /** A new leader that cannot compare the newest file takes a full backup before it reads. */
+    @Test
+    void leaderReplacesADamagedFileThatAFullBackupHasFollowed() throws IOException {
+        BackupCluster cluster = start();
+        putSlowly(cluster, 3);
+        target.damage(target.names(".log").getLast(), 40);
+        BackupMember leader = cluster.members.getLast();
+        cluster.elect(leader);
+        putSlowly(cluster, 6);
+
+        assertThat(leader.uploader.status().damagedFiles()).isOne();
+        assertThat(leader.uploader.status().error()).isNull();
+        assertThat(target.names(".db")).hasSize(2);
+        for (long revision = 1; revision <= cluster.revision(); revision++) {
+            assertRestores(cluster, new AtRevision(revision));
+        }
+    }
+
     @Test
     void memberWithTheWrongKeyChangesNothing() {
         BackupCluster cluster = start();
