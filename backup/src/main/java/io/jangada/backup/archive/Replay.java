@@ -182,7 +182,7 @@ public final class Replay {
             apply(change);
         } else if (isKnownToBeLater(change)) {
             if (timeCheck != null) {
-                timeCheck.requireEnd(reached, moment);
+                timeCheck.requireEnd(reached, change);
             }
             return false;
         } else if (!change.isMark()) {

@@ -67,11 +67,18 @@ final class RestoreTimeCheck {
     }
 
     /** Refuses to stop between two changes if another moment contradicts the time of either. */
-    void requireEnd(Moment reached, Moment excluded) throws IOException {
+    void requireEnd(Moment reached, Change next) throws IOException {
+        Moment excluded = next.moment();
         firstCandidate = reached;
         requireOrder(highestBefore, lastCandidate);
         requireOrder(excluded, lowestAfter);
         requireOrder(excluded, lastCandidate); // No name shows a step within a file of 0.6.0.
+        // A file that others overlap may be the only one from a member with another clock.
+        Moment earliest = new Moment(excluded.index(), excluded.revision(), next.earliestMillis());
+        ChangeListing later = new ChangeListing(timeline, 0, excluded.index() - 1);
+        for (ChangeFile file = later.next(); file != null; file = later.next()) {
+            requireOrder(earliest, file.last());
+        }
     }
 
     private void requireOrder(Moment earlier, @Nullable Moment later) throws IOException {

@@ -284,6 +284,29 @@ final class ContinuousBackupTest {
     }
 
     @Test
+    void refusesATimeThatOnlyAnOverlappedFileContradicts() throws IOException {
+        BackupCluster cluster = start();
+        putSlowly(cluster, 1);
+        BackupMember ahead = cluster.members.getLast();
+        ahead.kill();
+        ahead.clockErrorMillis = Duration.ofDays(1).toMillis();
+        ahead.restart(0);
+        ahead.catchUp();
+        cluster.elect(ahead);
+        cluster.run(1);
+        cluster.put("early", "");
+        cluster.skip(Duration.ofSeconds(10));
+        AtTime between = new AtTime(cluster.now().minusSeconds(5));
+        cluster.put("late", "");
+        cluster.members.get(1).stop();
+        putSlowly(cluster, 1);
+
+        assertThatIOException()
+                .isThrownBy(() -> cluster.replay(onlyTimeline(), between))
+                .withMessageContaining("skipped or repeated");
+    }
+
+    @Test
     void restoresTheLastPromptTimeBeforeChangesThatWereRecordedLate() throws IOException {
         BackupCluster cluster = start();
         putSlowly(cluster, 1);
