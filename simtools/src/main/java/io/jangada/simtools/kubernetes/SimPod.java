@@ -79,8 +79,9 @@ final class SimPod implements PeerSurvey {
         return release.trueTime().plusMillis(clockErrorMillis);
     }
 
+    /** As in Kubernetes, a pod that is terminating does not count. */
     boolean isReady() {
-        return member != null && member.isReady();
+        return exit == null && member != null && member.isReady();
     }
 
     void tick() {
