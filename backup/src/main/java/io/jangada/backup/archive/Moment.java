@@ -14,6 +14,15 @@ public record Moment(long index, long revision, long timeMillis) {
         return Instant.ofEpochMilli(timeMillis);
     }
 
+    /**
+     * A full backup gets its time after its snapshot, so the next change can seem a little older.
+     */
+    Moment notBefore(Moment full) {
+        return timeMillis < full.timeMillis && ClockStep.between(full, this) == null
+                ? new Moment(index, revision, full.timeMillis)
+                : this;
+    }
+
     @Override
     public String toString() {
         return "revision " + revision + " at " + time();

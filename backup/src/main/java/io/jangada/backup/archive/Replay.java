@@ -42,7 +42,8 @@ public final class Replay {
     private final RestorePoint point;
     private final DurableDatabase database;
     private final Consumer<String> warnings;
-    private Moment reached = new Moment(0, 0, 0);
+    private Moment start = new Moment(0, 0, 0);
+    private Moment reached = start;
     private int clusterVersion;
     private long uncommittedBytes;
     private final Deque<HashFile> hashes = new ArrayDeque<>();
@@ -120,7 +121,7 @@ public final class Replay {
                 load(
                         FullDownload.fetch(timeline, full, downloads),
                         downloads.progressOf("loading", full));
-                reached = full.moment();
+                reached = start = full.moment();
                 commit();
                 return;
             } catch (DamagedFileException damage) {
@@ -237,7 +238,7 @@ public final class Replay {
                     "entry %d leads to revision %d, but was recorded with revision %d"
                             .formatted(moment.index(), revision, moment.revision()));
         }
-        reached = moment;
+        reached = moment.notBefore(start);
         if (change.earliestMillis() <= moment.timeMillis()) { // Or else the clock has stepped.
             completeMillis = Math.max(completeMillis, change.earliestMillis());
         }

@@ -81,7 +81,7 @@ final class TimelineScan {
                 last = file.last();
             }
         }
-        spans.add(new Span(first, last));
+        spans.add(new Span(first, last.notBefore(first)));
         return file;
     }
 

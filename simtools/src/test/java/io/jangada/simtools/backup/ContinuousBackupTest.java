@@ -307,6 +307,21 @@ final class ContinuousBackupTest {
     }
 
     @Test
+    void listedTimesRestoreIfTheLastChangeSeemsOlderThanTheFullBackup() throws IOException {
+        BackupCluster cluster = start();
+        cluster.members.getFirst().clockErrorMillis = -2500;
+        putSlowly(cluster, 1);
+
+        var span = TimelineReport.list(onlyTimeline()).spans().getFirst();
+        assertThat(span.last().time()).isEqualTo(span.first().time());
+        assertThat(
+                        cluster.replay(onlyTimeline(), new AtTime(span.last().time()))
+                                .moment()
+                                .revision())
+                .isEqualTo(2);
+    }
+
+    @Test
     void restoresTheLastPromptTimeBeforeChangesThatWereRecordedLate() throws IOException {
         BackupCluster cluster = start();
         putSlowly(cluster, 1);
