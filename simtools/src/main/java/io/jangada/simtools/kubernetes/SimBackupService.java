@@ -51,7 +51,7 @@ final class SimBackupService {
     }
 
     RecordedHistory historyOf(SimVolume volume) {
-        return histories.computeIfAbsent(volume.history, _ -> new RecordedHistory());
+        return histories.computeIfAbsent(volume.history, id -> new RecordedHistory());
     }
 
     void disturbTarget() {
@@ -59,7 +59,7 @@ final class SimBackupService {
         switch (choice.below(5)) {
             case 0 -> {
                 release.count("target fails some calls");
-                target.fails = _ -> choice.happens(0.2);
+                target.fails = name -> choice.happens(0.2);
             }
             case 1 -> {
                 release.count("target lists nothing");
@@ -68,7 +68,7 @@ final class SimBackupService {
             case 2 -> {
                 release.count("target is slow");
                 target.fails =
-                        _ -> {
+                        name -> {
                             if (choice.happens(0.1)) {
                                 requireNonNull(caller)
                                         .block(Duration.ofSeconds(choice.below(8)), () -> false);
@@ -78,7 +78,7 @@ final class SimBackupService {
             }
             default -> {
                 release.count("target is down");
-                target.fails = _ -> true;
+                target.fails = name -> true;
             }
         }
     }

@@ -90,7 +90,7 @@ final class SimPodBackup implements BackupSource {
                 task.run();
                 idle.add(task);
             }
-        } catch (PodEndedError _) {
+        } catch (PodEndedError ended) {
             release.count("pod ends during a call");
         }
     }

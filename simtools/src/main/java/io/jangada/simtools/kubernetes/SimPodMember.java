@@ -134,7 +134,7 @@ final class SimPodMember implements PodMember {
     }
 
     void write(String text) {
-        var _ =
+        var unused =
                 member.propose(BackupLoad.put(text, ""))
                         .thenAccept(outcome -> {
                             if (outcome instanceof Outcome.Applied) {
@@ -144,7 +144,7 @@ final class SimPodMember implements PodMember {
     }
 
     void proposeRandom() {
-        var _ = member.propose(BackupLoad.draw(release.choice, database.store().revision()));
+        var unused = member.propose(BackupLoad.draw(release.choice, database.store().revision()));
     }
 
     boolean reaches(SimPodMember peer) {
