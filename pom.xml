@@ -416,7 +416,9 @@
               <proc>none</proc>
               <showWarnings>false</showWarnings>
               <compilerArgs combine.self="override">
-                <arg>-Xdoclint:${javac.doclint}</arg><arg>-J-XX:TieredStopAtLevel=1</arg></compilerArgs>
+                <arg>-Xdoclint:${javac.doclint}</arg>
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+              </compilerArgs>
               <annotationProcessorPaths combine.self="override"/>
             </configuration>
           </plugin>
