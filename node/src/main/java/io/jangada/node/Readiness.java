@@ -1,11 +1,15 @@
 package io.jangada.node;
 
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Whether a member can serve requests at one moment, and if not, why. It is immutable. */
 public final class Readiness {
     /** The state of a member that has caught up, knows a leader, and keeps up with it. */
-    public static final Readiness READY = new Readiness(Cause.NONE, "");
+    public static final Readiness READY = new Readiness(Cause.NONE, null, "");
 
     /**
      * What keeps a member from serving. Each cause has one instance. This is no enum, because later
@@ -26,6 +30,9 @@ public final class Readiness {
          * stuck.
          */
         public static final Cause BEHIND = new Cause("BEHIND");
+
+        /** The member's disk, links or Raft thread make no progress. See {@link #stage}. */
+        public static final Cause STALLED = new Cause("STALLED");
 
         /** The member takes no part in the cluster until an operator acts. */
         public static final Cause REFUSED = new Cause("REFUSED");
@@ -52,11 +59,46 @@ public final class Readiness {
         }
     }
 
+    /**
+     * A step that a member's work passes through. Each stage has one instance. This is no enum,
+     * because later releases may add stages.
+     */
+    public static final class Stage {
+        /** The Raft thread takes its turns. */
+        public static final Stage RAFT = new Stage("RAFT");
+
+        /** Entries travel from the leader to the followers, and proposals the other way. */
+        public static final Stage REPLICATION = new Stage("REPLICATION");
+
+        /** Entries and votes are written and fsynced. */
+        public static final Stage DISK = new Stage("DISK");
+
+        /** The state machine applies committed entries. */
+        public static final Stage APPLY = new Stage("APPLY");
+
+        /** The stages of this release, in the order above. */
+        public static final List<Stage> ALL = List.of(RAFT, REPLICATION, DISK, APPLY);
+
+        private final String name;
+
+        private Stage(String name) {
+            this.name = name;
+        }
+
+        /** Returns the name of the constant. */
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
     private final Cause cause;
+    private final @Nullable Stage stage;
     private final String reason;
 
-    private Readiness(Cause cause, String reason) {
+    private Readiness(Cause cause, @Nullable Stage stage, String reason) {
         this.cause = cause;
+        this.stage = stage;
         this.reason = reason;
     }
 
@@ -71,7 +113,17 @@ public final class Readiness {
                     "a member that is not ready needs a cause and a reason, was %s and \"%s\""
                             .formatted(cause, reason));
         }
-        return new Readiness(cause, reason);
+        return new Readiness(cause, null, reason);
+    }
+
+    /**
+     * Returns the state of a member that cannot serve because {@code stage} makes no progress.
+     *
+     * @throws IllegalArgumentException if the cause is {@link Cause#NONE} or the reason is blank
+     */
+    public static Readiness notReady(Cause cause, Stage stage, String reason) {
+        return new Readiness(
+                cause, Objects.requireNonNull(stage, "stage"), notReady(cause, reason).reason);
     }
 
     /** Returns whether the member can serve requests. */
@@ -82,6 +134,11 @@ public final class Readiness {
     /** Returns the cause, for programs. */
     public Cause cause() {
         return cause;
+    }
+
+    /** Returns the stage that has work and makes no progress, if that is why it is not ready. */
+    public Optional<Stage> stage() {
+        return Optional.ofNullable(stage);
     }
 
     /** Returns one line for an operator, whose wording may change. It is empty if ready. */
