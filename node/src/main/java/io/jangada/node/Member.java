@@ -738,7 +738,7 @@ public final class Member<R> {
         return new Part() {
             @Override
             public boolean turn() {
-                driver.applyMonitor().onTurnStarted();
+                driver.monitor().apply().onTurnStarted();
                 boolean worked = applier.turn();
                 indexWaiters.completeApplied();
                 worked |= queries.runQueued();

@@ -1,9 +1,9 @@
 package io.jangada.node;
 
-import io.jangada.node.internal.log.ApplyStallLogger;
 import io.jangada.node.internal.log.AsyncLogger;
 import io.jangada.node.internal.log.MemberNames;
 import io.jangada.node.internal.log.RaftEventLogger;
+import io.jangada.node.internal.log.StallLogger;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.queue.RequestWatchdog;
 import io.jangada.node.internal.thread.HandOver;
@@ -174,10 +174,7 @@ public final class Node<R> implements AutoCloseable {
         threads.start("catchup", member.catchUpWorker(catchUp), catchUp, idleNanos);
         threads.start("log", log, logSignal, idleNanos);
         threads.start("apply", member.applier(), apply, idleNanos);
-        var stalls =
-                new ApplyStallLogger(
-                        config.self(), new MemberNames(names), threads.stackOf("apply"), log);
-        member.driver.applyMonitor().setListener(stalls);
+
         threads.start("snapshot", member.snapshotWorker(), snapshot, idleNanos);
         // Wake the append thread only at the end of the driver's turn. Otherwise it would fsync the
         // turn's first append alone, costing two fsyncs, acknowledgements and commits for one
@@ -196,6 +193,14 @@ public final class Node<R> implements AutoCloseable {
         Part raft = beforeEachTurn(member.context.applier()::wakeForMaintenance, member.driver());
         threads.startNonBlocking(
                 "raft", append.deferDuring(watchdog.watch(raft)), driver, idleNanos);
+        var stalls =
+                new StallLogger(
+                        config.self(),
+                        new MemberNames(names),
+                        threads.stackOf("raft"),
+                        threads.stackOf("apply"),
+                        log);
+        member.driver.monitor().setListener(stalls);
         this.watchdogThread = scheduler.newRunner(config.self().toString(), member::fail, null);
         watchdogThread.start(
                 "watchdog",
@@ -207,6 +212,7 @@ public final class Node<R> implements AutoCloseable {
     private void reportFailures() {
         if (!closing.get()) { // Closing the transport ends its event loops.
             threads.reportFailures();
+            member.driver.monitor().watchRaftThread();
         }
     }
 

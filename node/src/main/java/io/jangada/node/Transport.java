@@ -91,6 +91,16 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * Returns a count that grows whenever a kilobyte or more arrives on the connection that carries
+     * the AppendEntries and Forward frames of {@code peer}, also in the middle of a frame. It tells
+     * a slow link from one that loses large packets. With the default, a frame that takes two
+     * election timeouts to arrive counts as lost, and may cause an election.
+     */
+    default long receivedChunks(ServerId peer) {
+        return 0;
+    }
+
+    /**
      * Returns the guard whose claims this transport exchanges in its handshake, or null if it has
      * none. The member calls it once, before {@link #start}, and enforces the guard's decisions.
      */

@@ -360,6 +360,12 @@ public final class GrpcTransport implements Transport {
         return peerCounters == null ? Long.MAX_VALUE : peerCounters.electionTimeoutMillis;
     }
 
+    @Override
+    public long receivedChunks(ServerId peer) {
+        PeerCounters peerCounters = counters.get(peer);
+        return peerCounters == null ? 0 : peerCounters.receivedChunks();
+    }
+
     /** Returns the traffic statistics of each peer, ordered by id. */
     public List<Traffic> traffic() {
         return peers.all().keySet().stream().map(peer -> counters(peer).toTraffic(peer)).toList();

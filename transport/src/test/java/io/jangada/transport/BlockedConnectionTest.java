@@ -56,6 +56,32 @@ class BlockedConnectionTest {
     }
 
     @Test
+    void countsChunksOfFrameThatHasNotArrivedAndNoSmallFrames()
+            throws IOException, InterruptedException {
+        try (FaultyProxy proxy = new FaultyProxy(settingsB.listen().getFirst().socket().getPort());
+                TestTransport b = new TestTransport(settingsB).start();
+                TestTransport a =
+                        new TestTransport(
+                                        TestTransport.settings(
+                                                1,
+                                                settingsA.listen().getFirst().socket().getPort(),
+                                                2,
+                                                proxy.port()))
+                                .start()) {
+            a.awaitConnected();
+            a.send(2, TestTransport.append(1, 100));
+            b.next();
+            assertThat(b.transport.receivedChunks(TestTransport.id(1))).isZero();
+
+            proxy.blackholeAfter(100_000);
+            a.send(2, TestTransport.append(2, 500_000));
+
+            Await.until(() -> b.transport.receivedChunks(TestTransport.id(1)) > 0);
+            assertThat(b.inbox).isEmpty();
+        }
+    }
+
+    @Test
     void blockedChunksAreDroppedAndDoNotDelayOtherFrames()
             throws IOException, InterruptedException {
         try (FakePeer b = new FakePeer(settingsB, EnumSet.of(ConnectionType.SNAPSHOT), NONE);

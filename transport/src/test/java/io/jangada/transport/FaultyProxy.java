@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A TCP proxy that can reset its connections or silently discard their traffic. */
 final class FaultyProxy implements AutoCloseable {
@@ -23,6 +24,7 @@ final class FaultyProxy implements AutoCloseable {
     private final Set<Socket> halfOpen = ConcurrentHashMap.newKeySet();
     private final Queue<byte[]> resetCauses = new ConcurrentLinkedQueue<>();
     private volatile boolean discarding;
+    private final AtomicLong bytesLeft = new AtomicLong(Long.MAX_VALUE);
 
     FaultyProxy(int targetPort) throws IOException {
         this.targetPort = targetPort;
@@ -37,6 +39,11 @@ final class FaultyProxy implements AutoCloseable {
     /** Silently discards all further traffic in both directions. */
     void blackhole() {
         discarding = true;
+    }
+
+    /** Like {@link #blackhole}, once about this many more bytes have passed. */
+    void blackholeAfter(long bytes) {
+        bytesLeft.set(bytes);
     }
 
     /**
@@ -89,7 +96,9 @@ final class FaultyProxy implements AutoCloseable {
                     resetCauses.add(Arrays.copyOf(bytes, read));
                     from.setSoLinger(true, 0);
                     from.close();
-                } else if (!discarding && !halfOpen.contains(target)) {
+                } else if (!discarding
+                        && !halfOpen.contains(target)
+                        && bytesLeft.addAndGet(-read) > 0) {
                     out.write(bytes, 0, read);
                 }
             }

@@ -251,7 +251,8 @@ public final class VirtualCluster {
                 lostReadIndexRequests--;
                 return true;
             }
-            if (frame.message() instanceof Message.Forward) {
+            if (frame.message() instanceof Message.Forward
+                    && PeerCodec.decode(frame) instanceof PeerMessage.Core) {
                 return forward(to, frame);
             }
             deliver(to, frame, 0);
@@ -626,6 +627,12 @@ public final class VirtualCluster {
             now = next == null ? soon : Math.min(soon, Math.max(now, next.at()));
             deliver();
         }
+        settle();
+    }
+
+    /** Lets time pass in which no member runs, and then gives each a turn. */
+    public void leap(long nanos) {
+        now += nanos;
         settle();
     }
 

@@ -93,6 +93,11 @@ public final class HeartbeatMonitor implements Transport {
     }
 
     @Override
+    public long receivedChunks(ServerId peer) {
+        return transport.receivedChunks(peer);
+    }
+
+    @Override
     public long electionTimeoutMillis(ServerId peer) {
         return transport.electionTimeoutMillis(peer);
     }

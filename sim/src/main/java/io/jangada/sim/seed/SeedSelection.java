@@ -35,7 +35,8 @@ public record SeedSelection(
                 variant == Variant.CATCH_UP_RACES
                         && workload == WorkloadKind.CONSISTENCY
                         && profile == Profile.SHIPPED;
-        if (variant != null && !racesWithChecks && !hasVariants(workload, profile)) {
+        boolean sickHosts = variant == Variant.SICK_MEMBER && workload == WorkloadKind.HOSTS;
+        if (variant != null && !racesWithChecks && !sickHosts && !hasVariants(workload, profile)) {
             throw new IllegalArgumentException(
                     "--variant requires the profile shipped, and the workload key-value or"
                             + " database");
@@ -106,7 +107,8 @@ public record SeedSelection(
     public List<RunPlan> plansInSeries(long seed) {
         List<RunPlan> plans = new ArrayList<>(plans(seed));
         if (samplesHosts() && seed % SEEDS_PER_HOSTS_RUN == 0) {
-            plans.add(new RunPlan(WorkloadKind.HOSTS, profile, null));
+            boolean sick = Variant.draw(seed) == Variant.SICK_MEMBER;
+            plans.add(new RunPlan(WorkloadKind.HOSTS, profile, sick ? Variant.SICK_MEMBER : null));
         }
         return plans;
     }

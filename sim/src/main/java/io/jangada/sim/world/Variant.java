@@ -4,6 +4,7 @@ import io.jangada.sim.chance.KeyedRandom;
 import io.jangada.sim.internal.cluster.CatchUpRaces;
 import io.jangada.sim.internal.cluster.Extension;
 import io.jangada.sim.internal.cluster.LogDamageInjector;
+import io.jangada.sim.internal.cluster.SickMembers;
 import io.jangada.sim.internal.cluster.SimWorld;
 import io.jangada.sim.internal.cluster.SnapshotFailures;
 import io.jangada.sim.internal.extension.ApplyStalls;
@@ -55,6 +56,8 @@ public enum Variant {
     /** See {@link StoreOperator}. */
     LOST_STORE,
 
+    /** See {@link SickMembers}. */
+    SICK_MEMBER,
     /** See {@link CatchUpRaces}. */
     CATCH_UP_RACES,
 
@@ -77,6 +80,7 @@ public enum Variant {
             case SNAPSHOT_FAILURE -> new SnapshotFailures(world);
             case STORE_DAMAGE -> new StoreDamageInjector(world);
             case LOST_STORE -> new StoreOperator<>(world);
+            case SICK_MEMBER -> new SickMembers(world);
             case CATCH_UP_RACES -> new CatchUpRaces<>(world);
         };
     }
@@ -85,6 +89,7 @@ public enum Variant {
     boolean alsoRunsOnHeap() {
         return this == NONE
                 || this == APPLY_STALL
+                || this == SICK_MEMBER
                 || this == DISK_ROLLBACK
                 || this == LOG_DAMAGE
                 || this == SNAPSHOT_FAILURE

@@ -15,11 +15,11 @@ import io.jangada.node.internal.context.KnownLeader;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.leadership.LeadershipCoordinator;
-import io.jangada.node.internal.leadership.SlowDiskDetector;
 import io.jangada.node.internal.membership.MembershipChanges;
 import io.jangada.node.internal.membership.MembershipCoordinator;
 import io.jangada.node.internal.membership.VersionTracker;
-import io.jangada.node.internal.progress.ApplyMonitor;
+import io.jangada.node.internal.progress.DiskStage;
+import io.jangada.node.internal.progress.ProgressMonitor;
 import io.jangada.node.internal.proposal.ProposalCoordinator;
 import io.jangada.node.internal.protocol.Facts;
 import io.jangada.node.internal.protocol.Protocol;
@@ -79,6 +79,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
     private final ProposalCoordinator<R> proposals;
     private final ReadDispatcher reads;
     private final CommitDispatcher<R> commits;
+    private final ProgressMonitor monitor;
     private final LeadershipCoordinator leadership;
     private final MembershipCoordinator membership;
     private final SnapshotCoordinator snapshots;
@@ -111,7 +112,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         Journal journal = member.journal();
         BootGuard guard = member.transport().bootGuard();
         Start start = RecoveredStart.of(config, storage, chance);
-        SlowDiskDetector slowDisk = new SlowDiskDetector(chance, member.electionTimeoutNanos());
+        DiskStage slowDisk = new DiskStage(chance, member.electionTimeoutNanos());
         this.member = member;
         this.turnNanos = member.clock().now();
         this.lastTickNanos = turnNanos - config.tick();
@@ -148,7 +149,8 @@ public final class Driver<R> implements Part, ProtocolRunner {
                         raft::term,
                         protocol.damaged(),
                         start.snapshot().lastIncludedIndex());
-        this.leadership = new LeadershipCoordinator(member, this, slowDisk, lastTickNanos);
+        this.monitor = new ProgressMonitor(member, this, slowDisk, lastTickNanos);
+        this.leadership = new LeadershipCoordinator(this, monitor);
         this.membership = new MembershipCoordinator(member, this, boots::absentFounders);
         this.snapshots =
                 new SnapshotCoordinator(
@@ -223,6 +225,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                         protocol.isQuiet()
                                 ? nanosUntilQuietTick(now)
                                 : pacer.sleepNanosMax(protocol, now) * protocol.slowdown());
+        monitor.raftThread().expectTurn(now, stopped ? Long.MAX_VALUE : Math.max(next, 0));
         return stopped ? defaultNanos : Math.clamp(next, 0, defaultNanos);
     }
 
@@ -297,6 +300,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         // Read the clock after draining. Otherwise a message could be dated before it was sent, and
         // a member that paused in between could elect a new leader during the old leader's lease.
         turnNanos = member.clock().now();
+        monitor.raftThread().expectTurn(turnNanos, 0);
         admission = boots.admission();
         diskFull = member.isDiskFull();
         quiescence.followHostLoad();
@@ -317,12 +321,14 @@ public final class Driver<R> implements Part, ProtocolRunner {
         membership.changes().expire(now);
         requestQueues.forEach(queue -> queue.expire(now));
         reads.expireUnapplied(now);
-        leadership.review(now, snapshots.strategy().exportStatus(now), repairs.isWorthWaiting());
+        monitor.update(now);
+        leadership.review(snapshots.strategy().exportStatus(now), repairs.isWorthWaiting());
         step(new ProtocolInput.LearnersReviewed());
         proposals.expireSessions(now);
         snapshots.tick(now);
         commits.releaseCached(published.followers().view().matchIndexMin());
-        if (reads.lag().update(protocol.coreTime(now), raft.status(), raft.durableTerm())
+        if (monitor.lag().update(protocol.coreTime(now), raft.status(), raft.durableTerm())
+                || monitor.isCutOff()
                 || repairs.state().stage().isPaused()) {
             reads.failAll(Reason.BEHIND);
         }
@@ -438,9 +444,16 @@ public final class Driver<R> implements Part, ProtocolRunner {
         }
         switch (message) {
             case PeerMessage.Core core -> receiveCore(from, core);
-            case PeerMessage.Heartbeat beat -> step(new ProtocolInput.Received(from, beat));
+            case PeerMessage.Heartbeat beat -> {
+                monitor.onControlMessage(from);
+                step(new ProtocolInput.Received(from, beat));
+            }
             case PeerMessage.Repair repair -> repairs.onMessage(from, repair, turnNanos);
-            case PeerMessage.Progress progress -> step(new ProtocolInput.Received(from, progress));
+            case PeerMessage.Progress progress -> {
+                if (!monitor.tryReceive(from, progress.message())) {
+                    step(new ProtocolInput.Received(from, progress));
+                }
+            }
             case PeerMessage.Quiesce quiesce -> step(new ProtocolInput.Received(from, quiesce));
             case PeerMessage.Wake wake -> step(new ProtocolInput.Received(from, wake));
             case PeerMessage.ChunkRequest(var request) ->
@@ -458,12 +471,15 @@ public final class Driver<R> implements Part, ProtocolRunner {
         boolean storable = true;
         switch (core.message()) {
             case Message.AppendEntries append -> {
-                reads.lag().observeLeaderCommit(append.leaderCommit());
-                reads.lag().observeTraffic(protocol.coreTime(turnNanos), core.payloads());
+                monitor.lag().observeLeaderCommit(append.leaderCommit());
+                monitor.lag().observeTraffic(protocol.coreTime(turnNanos), core.payloads());
                 storable = MembershipChanges.configurationsMatch(append, core.payloads());
             }
             case Message.Forward ignored -> storable = proposals.admitsForward(core.payloads());
-            case Message.HeartbeatReply reply -> membership.versionRaiser().onReceived(from, reply);
+            case Message.HeartbeatReply reply -> {
+                monitor.onHeartbeatAnswered(from);
+                membership.versionRaiser().onReceived(from, reply);
+            }
             default -> {}
         }
         if (storable) {
@@ -477,12 +493,14 @@ public final class Driver<R> implements Part, ProtocolRunner {
                 turnNanos,
                 admission,
                 diskFull,
-                leadership.isDiskSlow(),
+                monitor.disk().isSlow(),
                 member.journal().firstSuspectIndex(),
                 snapshots.installer().isStateLost(),
-                leadership.monitor().isBehind(),
+                monitor.apply().isBehind(),
                 member.applier().lastApplied(),
-                commits.dispatchedIndex());
+                commits.dispatchedIndex(),
+                monitor.activity(),
+                monitor.isStalled());
     }
 
     @Override
@@ -503,6 +521,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                         leadership.complete(id, outcome);
                 case ProtocolOutput.ChangeReviewed(var change, boolean admitted) ->
                         membership.onReviewed(change, admitted);
+                case ProtocolOutput.GaveWay() -> monitor.onGaveWay();
                 case ProtocolOutput.Promote(var next) -> membership.promote(next);
                 case ProtocolOutput.MachineMismatched(long index, long term, String evidence) -> {
                     var cause = new MachineMismatchException(new Position(index, term), evidence);
@@ -551,6 +570,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                     membership.changes().onEnded(ticket, done, raft.durableTerm());
             case Output.Changed changed -> {
                 published.onLeaderChanged(changed.leader());
+                monitor.onLeaderChanged();
                 membership.onLeaderChanged();
                 proposals.onLeaderChanged();
                 reads.retryRejected();
@@ -577,7 +597,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
                 }
             }
             case Message.Forward ignored -> {
-                reads.lag().observeTraffic(protocol.coreTime(turnNanos), plain.payloads());
+                monitor.lag().observeTraffic(protocol.coreTime(turnNanos), plain.payloads());
                 proposals.forwarder().onForwarded(sender.send(to, message));
             }
             case Message.InstallSnapshot offer -> {
@@ -628,6 +648,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
      */
     public void stopAndFailRequests() {
         stopped = true;
+        monitor.raftThread().expectTurn(0, Long.MAX_VALUE);
         proposals.stop();
         member.reads().stop();
         reads.failAll(Reason.STOPPED);
@@ -675,13 +696,13 @@ public final class Driver<R> implements Part, ProtocolRunner {
         return membership.versions();
     }
 
-    public ApplyMonitor applyMonitor() {
-        return leadership.monitor();
+    public ProgressMonitor monitor() {
+        return monitor;
     }
 
     /** Apply thread. */
     public void onApplierTurnEnded() {
-        applyMonitor().onTurnEnded();
+        monitor.apply().onTurnEnded();
         quiescence.onApplierTurnEnded();
     }
 
@@ -696,7 +717,10 @@ public final class Driver<R> implements Part, ProtocolRunner {
 
     /** Whether this member lags so far that clients should use another one. */
     public boolean isBehind() {
-        return reads.lag().isLagging() || repairs.state().stage().isOutOfService() || isRefused();
+        return monitor.lag().isLagging()
+                || monitor.isCutOff()
+                || repairs.state().stage().isOutOfService()
+                || isRefused();
     }
 
     /** Whether the cluster refuses this member's data directory. Any thread. */

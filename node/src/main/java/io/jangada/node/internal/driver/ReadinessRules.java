@@ -2,12 +2,14 @@ package io.jangada.node.internal.driver;
 
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
+import io.jangada.node.Readiness.Stage;
 import io.jangada.node.Stats;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.advice.Advice;
 import io.jangada.node.internal.advice.GuardWording;
 import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.codec.PeerCodecs;
+import io.jangada.node.internal.progress.Stall;
 import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,7 @@ public record ReadinessRules(
                 || driver.isBehind()
                 || driver.repairs().state().isHalted()
                 || driver.repairs().awaitsSnapshot()
-                || driver.applyMonitor().isStuck();
+                || driver.monitor().isStalled();
     }
 
     public Readiness current() {
@@ -72,24 +74,26 @@ public record ReadinessRules(
                     describeWait(status)
                             + "; this member needs another member's snapshot to repair its store");
         }
+        Stall stall = driver.monitor().stall();
+        if (stall != null && stall.stage() != Stage.APPLY) {
+            return Readiness.notReady(Cause.STALLED, stall.stage(), stall.describe());
+        }
         if (status.leader() == null) {
             return noLeader(describeWait(status));
         }
+        if (stall != null && (driver.isBehind() || startup.isOpen())) {
+            // Released programs know a stuck state machine by this cause.
+            return Readiness.notReady(
+                    Cause.BEHIND, Stage.APPLY, stall.describe() + "; " + describeWait(status));
+        }
         if (driver.isBehind()) {
-            String lag =
-                    driver.applyMonitor().isStuck()
-                            ? "this member's state machine makes no progress: "
-                            : "this member lags behind the leader: ";
-            return Readiness.notReady(Cause.BEHIND, lag + describeWait(status));
+            return Readiness.notReady(
+                    Cause.BEHIND, "this member lags behind the leader: " + describeWait(status));
         }
         if (!startup.isOpen()) {
             return Readiness.notReady(Cause.CATCHING_UP, describeWait(status));
         }
-        if (driver.applyMonitor().isStuck()) {
-            return Readiness.notReady(
-                    Cause.BEHIND,
-                    "this member's state machine is stuck after index " + status.lastApplied());
-        }
+
         return Readiness.READY;
     }
 

@@ -1,4 +1,4 @@
-/** Measures whether this member is fit to lead. */
+/** Asks the protocol whether this member is fit to lead, and completes transfers. */
 @NullMarked
 package io.jangada.node.internal.leadership;
 

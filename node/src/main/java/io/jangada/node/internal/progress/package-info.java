@@ -1,4 +1,4 @@
-/** Tracks how far this member's state machine and the followers have got. */
+/** Watches each stage of a member's work, and says which one makes no progress. */
 @NullMarked
 package io.jangada.node.internal.progress;
 

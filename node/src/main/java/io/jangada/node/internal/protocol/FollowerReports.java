@@ -2,6 +2,7 @@ package io.jangada.node.internal.protocol;
 
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.ProgressMessage;
+import io.jangada.node.internal.wire.ProgressMessage.Activity;
 import io.jangada.node.internal.wire.ProgressMessage.Report;
 import io.jangada.node.internal.wire.ProgressMessage.Request;
 import io.jangada.node.internal.wire.ProgressMessage.Unsupported;
@@ -40,6 +41,7 @@ final class FollowerReports {
 
         long appliedIndex = -1;
         boolean behind;
+        Activity activity = Activity.UNKNOWN;
         boolean unsupported;
     }
 
@@ -66,22 +68,48 @@ final class FollowerReports {
     }
 
     void onMessage(ServerId from, ProgressMessage message) {
-        Follower follower = follower(from);
         if (message instanceof Request(long term, long sequence)) {
             boolean behind =
-                    state.facts.applyBehind() || state.isBlocked() || state.declinesLeadership();
+                    state.facts.applyBehind()
+                            || state.facts.stalled()
+                            || state.isBlocked()
+                            || state.declinesLeadership();
             send(
                     from,
                     state.settings.shortcuts()
-                            ? new Report(term, sequence, state.facts.appliedIndex(), behind)
+                            ? new Report(
+                                    term,
+                                    sequence,
+                                    state.facts.appliedIndex(),
+                                    behind,
+                                    ownActivity())
                             : new Unsupported(term, sequence));
-        } else if (message.term() == state.raft.status().currentTerm()
-                && message.sequence() <= follower.askedSequence
-                && message.sequence() > follower.seenSequence) {
-            follower.seenSequence = message.sequence();
-            follower.appliedIndex = message instanceof Report report ? report.appliedIndex() : -1;
-            follower.behind = message instanceof Report report && report.behind();
-            follower.unsupported = message instanceof Unsupported;
+        } else if (message instanceof Report report) {
+            onResponse(from, report, false);
+        } else if (message instanceof Unsupported(long term, long sequence)) {
+            onResponse(from, new Report(term, sequence, -1, false), true);
+        }
+    }
+
+    private Activity ownActivity() {
+        Activity activity = state.facts.activity();
+        // A member that has just given way is no evidence that another leader would do better.
+        boolean gaveWay = activity == Activity.IDLE && state.timers.isRunning(RuleTimer.GAVE_WAY);
+        return gaveWay || state.facts.diskFull() || state.isBlocked() || !state.mayVote()
+                ? Activity.UNABLE
+                : activity;
+    }
+
+    private void onResponse(ServerId from, Report report, boolean unsupported) {
+        Follower follower = follower(from);
+        if (report.term() == state.raft.status().currentTerm()
+                && report.sequence() <= follower.askedSequence
+                && report.sequence() > follower.seenSequence) {
+            follower.seenSequence = report.sequence();
+            follower.appliedIndex = report.appliedIndex();
+            follower.behind = report.behind();
+            follower.activity = report.activity();
+            follower.unsupported = unsupported;
         }
     }
 
@@ -153,6 +181,15 @@ final class FollowerReports {
         return follower(peer).behind;
     }
 
+    boolean isOlderRelease(ServerId peer) {
+        return isUnsupported(peer)
+                || (appliedIndex(peer) >= 0 && activity(peer) == Activity.UNKNOWN);
+    }
+
+    Activity activity(ServerId peer) {
+        return follower(peer).activity;
+    }
+
     boolean isUnsupported(ServerId peer) {
         return !state.settings.shortcuts() || follower(peer).unsupported;
     }
@@ -176,6 +213,7 @@ final class FollowerReports {
             each.seenSequence = codec.number(each.seenSequence);
             each.appliedIndex = codec.number(each.appliedIndex);
             each.behind = codec.flag(each.behind);
+            each.activity = codec.choice(each.activity, Activity.values());
             each.unsupported = codec.flag(each.unsupported);
         }
     }

@@ -10,6 +10,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
 import io.jangada.raft.Input;
 import io.jangada.raft.Message;
+import io.jangada.raft.PeerStatus;
 import io.jangada.raft.Raft;
 import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
@@ -108,6 +109,7 @@ public final class Protocol {
                     state.handOvers.review(own, unrepaired || !state.hasUsableState());
                 }
             }
+            case ProtocolInput.CommitStalled stall -> state.stalledCommits.review(stall);
             case ProtocolInput.Transfer transfer ->
                     state.transfers.request(transfer.id(), transfer.to());
             case ProtocolInput.ChangeSubmitted(var change) -> promotions.submit(change);
@@ -263,7 +265,7 @@ public final class Protocol {
         }
         boolean blocked = state.isBlocked() && state.isLeader() && !review.worthWaiting();
         if (state.timers.checkLasted(RuleTimer.BLOCKED_LEADERSHIP, blocked, search.giveUpNanos())
-                || review.diskStalled()) {
+                || review.stalled()) {
             state.step(new Input.QuorumSilent()); // The core steps down as if it had no quorum.
         }
         promotions.update();
@@ -315,6 +317,21 @@ public final class Protocol {
     /** The applied index that a follower last reported to this leader, or -1. */
     public long reportedIndex(ServerId peer) {
         return state.reports.appliedIndex(peer);
+    }
+
+    /** Whether a follower has answered this leader as release 0.6.0 or an older one does. */
+    public boolean isOlderRelease(ServerId peer) {
+        return state.reports.isOlderRelease(peer);
+    }
+
+    /** Whether this leader has compacted the next entry that {@code follower} needs. */
+    public boolean needsSnapshot(PeerStatus follower) {
+        return state.needsSnapshot(follower);
+    }
+
+    /** Whether a follower may be on its way to store this leader's entry at {@code index}. */
+    public boolean isAnyVoterCatchingUp(long index) {
+        return state.stalledCommits.isAnyVoterCatchingUp(index);
     }
 
     /**

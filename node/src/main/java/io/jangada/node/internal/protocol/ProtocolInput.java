@@ -73,10 +73,10 @@ public sealed interface ProtocolInput {
     /**
      * Lets a leader step down that cannot work.
      *
-     * @param diskStalled whether a write has taken too long to keep leading
+     * @param stalled whether a write, or a round of heartbeats, has taken too long to keep leading
      * @param worthWaiting whether a repair is on its way, or no other member could lead
      */
-    record LeadershipReviewed(boolean diskStalled, boolean worthWaiting) implements ProtocolInput {}
+    record LeadershipReviewed(boolean stalled, boolean worthWaiting) implements ProtocolInput {}
 
     /**
      * Polls the followers, and lets a leader look for a successor.
@@ -85,6 +85,14 @@ public sealed interface ProtocolInput {
      */
     record FitnessReviewed(ExportStatus export, boolean diskBehind, boolean applyStuck)
             implements ProtocolInput {}
+
+    /**
+     * A leader has entries to commit, and its commit index stands still.
+     *
+     * @param index the last index of its log when the wait began
+     * @param nanos how long it has waited, on the core's clock
+     */
+    record CommitStalled(long index, long nanos) implements ProtocolInput {}
 
     /** Asks for a leadership transfer; to the best voter if {@code to} is null. */
     record Transfer(long id, @Nullable ServerId to) implements ProtocolInput {}

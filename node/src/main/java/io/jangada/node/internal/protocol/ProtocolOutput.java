@@ -27,6 +27,9 @@ public sealed interface ProtocolOutput {
     /** A line for the operator's log. */
     record Notice(boolean warning, String text) implements ProtocolOutput {}
 
+    /** The leader has stepped down, because its entries do not reach its followers. */
+    record GaveWay() implements ProtocolOutput {}
+
     /** The outcome of a {@link ProtocolInput.Transfer}. */
     record TransferAnswered(long id, TransferOutcome outcome) implements ProtocolOutput {}
 

@@ -7,6 +7,7 @@ import io.jangada.node.storage.Payload;
 import io.jangada.raft.Input;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
+import io.jangada.raft.PeerStatus;
 import io.jangada.raft.Raft;
 import io.jangada.raft.RepairInput;
 import io.jangada.raft.ServerId;
@@ -35,6 +36,7 @@ final class ProtocolState {
     final LostFollowers lostFollowers;
     final LeadershipTransfers transfers;
     final HandOverPolicy handOvers;
+    final StalledCommitRule stalledCommits;
     final RepairTurns turns;
     final StateReplacement replacement;
     final QuiescenceRules quiescence;
@@ -59,6 +61,7 @@ final class ProtocolState {
         this.lostFollowers = new LostFollowers(this);
         this.transfers = new LeadershipTransfers(this);
         this.handOvers = new HandOverPolicy(this);
+        this.stalledCommits = new StalledCommitRule(this);
         this.turns = new RepairTurns(this);
         this.replacement = new StateReplacement(this);
         this.quiescence = new QuiescenceRules(this);
@@ -203,7 +206,9 @@ final class ProtocolState {
     }
 
     boolean declinesLeadership() {
-        return settings.priority() instanceof LeaderPreference host && host.declinesLeadership();
+        return timers.isRunning(RuleTimer.GAVE_WAY)
+                || (settings.priority() instanceof LeaderPreference host
+                        && host.declinesLeadership());
     }
 
     boolean mayVote() {
@@ -216,6 +221,10 @@ final class ProtocolState {
         long readyIndex = Math.min(status.commitIndex(), status.durableIndex());
         return !settings.shortcuts()
                 || (!facts.applyBehind() && facts.appliedIndex() >= readyIndex);
+    }
+
+    boolean needsSnapshot(PeerStatus follower) {
+        return follower.nextIndex() < raft.status().firstLogIndex();
     }
 
     boolean isPrefixLost() {
@@ -234,6 +243,7 @@ final class ProtocolState {
         lostFollowers.transcribe(codec);
         transfers.transcribe(codec);
         handOvers.transcribe(codec);
+        stalledCommits.transcribe(codec);
         turns.transcribe(codec);
         replacement.transcribe(codec);
         quiescence.transcribe(codec);

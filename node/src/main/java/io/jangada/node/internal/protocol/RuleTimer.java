@@ -28,6 +28,10 @@ public enum RuleTimer {
     REPAIR_HOPELESS,
     /** Until a leader that cannot apply its log steps down. */
     BLOCKED_LEADERSHIP,
+    /** Until a leader that gave way campaigns like any other member. */
+    GAVE_WAY,
+    /** Until it again gives way after the shortest wait. */
+    GAVE_WAY_BACKOFF,
     /** Until an unfit leader tries all successors again. */
     UNFIT_BACKOFF,
     /** Until a leader tries to hand over to a higher priority. */

@@ -28,7 +28,7 @@ public final class ReadDispatcher {
     private final PendingReads reads;
     private final MemberContext<?> member;
     private final ProtocolRunner runner;
-    private final LagDetector lag;
+
     private final LinkedHashMap<Long, PendingReads.ReadBatch> inFlight = new LinkedHashMap<>();
     private List<PendingReads.ReadBatch> rejected = new ArrayList<>();
     private long lastTicket;
@@ -38,11 +38,6 @@ public final class ReadDispatcher {
         this.member = member;
         this.runner = runner;
         this.reads = member.reads();
-        this.lag = new LagDetector(member.electionTimeoutNanos());
-    }
-
-    public LagDetector lag() {
-        return lag;
     }
 
     /** Submits new reads. At a tick or after a leader change it also resubmits rejected ones. */

@@ -58,6 +58,12 @@ public final class PeerCodec {
                     chunk.lastIncludedIndex() == NO_SNAPSHOT
                             ? decodeCarried(chunk, payloads)
                             : new PeerMessage.ChunkResponse(chunk, payloads);
+            case Message.Forward forward -> {
+                ProgressMessage probe = ProgressCodec.decodeProbe(forward, payloads);
+                yield probe == null
+                        ? new PeerMessage.Core(forward, payloads)
+                        : new PeerMessage.Progress(probe);
+            }
             case Message.ChangeMembers request -> new PeerMessage.ChangeRequest(request);
             case Message.ChangeMembersReply reply -> new PeerMessage.ChangeResponse(reply);
             default -> new PeerMessage.Core(frame.message(), payloads);

@@ -50,7 +50,7 @@ public sealed interface PeerMessage {
     /** A step in the repair of a log or a state. {@code term} is the sender's durable one. */
     record Repair(long term, RepairMessage message) implements PeerMessage {}
 
-    /** A request or response about a follower's applied index. */
+    /** A request or report about the progress of a follower or its leader. */
     record Progress(ProgressMessage message) implements PeerMessage {
         @Override
         public long term() {

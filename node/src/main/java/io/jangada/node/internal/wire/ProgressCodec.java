@@ -1,6 +1,9 @@
 package io.jangada.node.internal.wire;
 
 import io.jangada.node.Frame;
+import io.jangada.node.internal.wire.ProgressMessage.Activity;
+import io.jangada.node.internal.wire.ProgressMessage.LeaderReport;
+import io.jangada.node.internal.wire.ProgressMessage.Probe;
 import io.jangada.node.internal.wire.ProgressMessage.Report;
 import io.jangada.node.internal.wire.ProgressMessage.Request;
 import io.jangada.node.internal.wire.ProgressMessage.Unsupported;
@@ -17,13 +20,23 @@ import java.util.List;
 /**
  * Carries a {@link ProgressMessage} as a chunk request or response for index 0, which no snapshot
  * has. Every transport delivers those, and an older release answers that it lacks the snapshot. The
- * leader thus never has to take silence for an older release.
+ * leader thus never has to take silence for an older release. A probe is a forward of zeros, which
+ * no release would append.
  */
 final class ProgressCodec {
     /** Shares its range with the types of the repair messages. */
     private static final byte REPORT = 32;
 
+    private static final byte LEADER_REPORT = 35;
+
+    /** Without the activity, which follows as one more byte. */
     private static final int REPORT_BYTES = 10;
+
+    private static final int LEADER_REPORT_BYTES = 11;
+
+    /** By their codes on the wire. */
+    private static final List<Activity> ACTIVITIES =
+            List.of(Activity.UNKNOWN, Activity.WORKING, Activity.IDLE, Activity.UNABLE);
 
     private ProgressCodec() {}
 
@@ -34,27 +47,60 @@ final class ProgressCodec {
                             group,
                             new Message.FetchSnapshot(term, PeerCodec.NO_SNAPSHOT, term, sequence),
                             List.of());
-            case Unsupported unsupported ->
-                    new Frame(group, chunk(unsupported, Sizes.NONE), List.of());
+            case Unsupported(long term, long sequence) ->
+                    new Frame(group, chunk(term, sequence, Sizes.NONE), List.of());
             case Report report -> {
-                byte[] body = new byte[REPORT_BYTES];
-                ByteBuffer.wrap(body)
-                        .put(REPORT)
-                        .putLong(report.appliedIndex())
-                        .put((byte) (report.behind() ? 1 : 0));
-                Payload payload = new Payload(Payload.Kind.COMMAND, Bytes.owned(body));
-                yield new Frame(group, chunk(report, Sizes.of(REPORT_BYTES)), List.of(payload));
+                int activity = ACTIVITIES.indexOf(report.activity());
+                byte[] body = new byte[REPORT_BYTES + (activity == 0 ? 0 : 1)];
+                ByteBuffer to = ByteBuffer.wrap(body).put(REPORT).putLong(report.appliedIndex());
+                to.put(flag(report.behind()));
+                if (to.hasRemaining()) {
+                    to.put((byte) activity);
+                }
+                yield frame(
+                        group,
+                        chunk(report.term(), report.sequence(), Sizes.of(body.length)),
+                        body);
             }
+            case LeaderReport(
+                            long term,
+                            long commitIndex,
+                            long arrivals,
+                            boolean heard,
+                            boolean needsSnapshot) -> {
+                byte[] body = new byte[LEADER_REPORT_BYTES];
+                ByteBuffer.wrap(body)
+                        .put(LEADER_REPORT)
+                        .putLong(arrivals)
+                        .put(flag(heard))
+                        .put(flag(needsSnapshot));
+                yield frame(group, chunk(term, commitIndex, Sizes.of(body.length)), body);
+            }
+            case Probe(long term, int bytes) ->
+                    frame(group, new Message.Forward(term, Sizes.of(bytes)), new byte[bytes]);
         };
     }
 
-    private static Message chunk(ProgressMessage response, Sizes sizes) {
-        return new Message.SnapshotChunk(
-                response.term(),
-                PeerCodec.NO_SNAPSHOT,
-                response.term(),
-                response.sequence(),
-                sizes);
+    private static byte flag(boolean value) {
+        return (byte) (value ? 1 : 0);
+    }
+
+    private static Message chunk(long term, long offset, Sizes sizes) {
+        return new Message.SnapshotChunk(term, PeerCodec.NO_SNAPSHOT, term, offset, sizes);
+    }
+
+    private static Frame frame(long group, Message carrier, byte[] body) {
+        return new Frame(
+                group, carrier, List.of(new Payload(Payload.Kind.COMMAND, Bytes.owned(body))));
+    }
+
+    /** Returns null for a forward of commands, which begin with a member's id. */
+    static @Nullable Probe decodeProbe(Message.Forward forward, List<Payload> payloads) {
+        if (payloads.size() != 1 || payloads.getFirst().size() < Probe.BYTES_MIN) {
+            return null;
+        }
+        Bytes body = payloads.getFirst().bytes();
+        return body.buffer().getLong() == 0 ? new Probe(forward.term(), body.size()) : null;
     }
 
     /** Returns null for any other message, and for a malformed one. */
@@ -72,13 +118,27 @@ final class ProgressCodec {
         }
         ByteBuffer body = payloads.getFirst().bytes().buffer();
         // A later release may append fields.
-        if (body.remaining() < REPORT_BYTES || body.get() != REPORT) {
-            return null;
+        int size = body.remaining();
+        byte type = size > 0 ? body.get() : 0;
+        if (type == LEADER_REPORT && size >= LEADER_REPORT_BYTES) {
+            return new LeaderReport(
+                    chunk.lastIncludedTerm(),
+                    chunk.offset(),
+                    body.getLong(),
+                    body.get() != 0,
+                    body.get() != 0);
         }
+        return type == REPORT && size >= REPORT_BYTES ? decodeReport(chunk, body) : null;
+    }
+
+    private static @Nullable Report decodeReport(Message.SnapshotChunk chunk, ByteBuffer body) {
         long appliedIndex = body.getLong();
+        boolean behind = body.get() != 0;
+        int code = body.hasRemaining() ? Byte.toUnsignedInt(body.get()) : 0;
+        Activity activity = code < ACTIVITIES.size() ? ACTIVITIES.get(code) : Activity.WORKING;
         return appliedIndex < 0
                 ? null
                 : new Report(
-                        chunk.lastIncludedTerm(), chunk.offset(), appliedIndex, body.get() != 0);
+                        chunk.lastIncludedTerm(), chunk.offset(), appliedIndex, behind, activity);
     }
 }

@@ -1,19 +1,56 @@
 package io.jangada.node.internal.wire;
 
-/** A message by which a leader learns how far a follower has applied. */
+/** A message by which a leader and a follower learn whether the other's work advances. */
 public sealed interface ProgressMessage {
-    /** The term of the leader that asks. */
+    /** The term of the leader. */
     long term();
 
-    /** The number of the request. It rises within a term. */
-    long sequence();
+    /** What a follower does about its log. */
+    enum Activity {
+        /** The follower runs release 0.6.0, which does not say. */
+        UNKNOWN,
+        /** It receives or writes entries or a snapshot, or did within an election timeout. */
+        WORKING,
+        /** It could store entries, and none arrive. */
+        IDLE,
+        /** It cannot store entries, for example because its disk hangs or is full. */
+        UNABLE
+    }
 
+    /** The sequence rises within a term, and the response repeats it. */
     record Request(long term, long sequence) implements ProgressMessage {}
 
-    /** {@code behind} is whether the sender applies too slowly to lead. */
-    record Report(long term, long sequence, long appliedIndex, boolean behind)
-            implements ProgressMessage {}
+    /** {@code behind} is whether the sender is too slow to lead. */
+    record Report(long term, long sequence, long appliedIndex, boolean behind, Activity activity)
+            implements ProgressMessage {
+        /** A report as release 0.6.0 sends it. */
+        public Report(long term, long sequence, long appliedIndex, boolean behind) {
+            this(term, sequence, appliedIndex, behind, Activity.UNKNOWN);
+        }
+    }
 
     /** The sender runs release 0.5.0 or older, which reports no progress. */
     record Unsupported(long term, long sequence) implements ProgressMessage {}
+
+    /**
+     * What a follower cannot learn from heartbeats. Older releases ignore it.
+     *
+     * @param arrivals a count that grows with each probe, and each part of a large frame, that the
+     *     leader receives from this follower
+     * @param heard whether this follower has responded within an election timeout
+     * @param needsSnapshot whether the leader has compacted the entries that this follower lacks
+     */
+    record LeaderReport(
+            long term, long commitIndex, long arrivals, boolean heard, boolean needsSnapshot)
+            implements ProgressMessage {}
+
+    /**
+     * Tests the connection that carries a follower's proposals. It goes only to a leader that has
+     * sent a {@link LeaderReport}, which is also the response.
+     *
+     * @param bytes the size of its payload, at least {@link #BYTES_MIN}
+     */
+    record Probe(long term, int bytes) implements ProgressMessage {
+        public static final int BYTES_MIN = Long.BYTES;
+    }
 }

@@ -6,7 +6,7 @@ import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
-import io.jangada.node.internal.leadership.SlowDiskDetector;
+import io.jangada.node.internal.progress.DiskStage;
 import io.jangada.node.support.VirtualCluster;
 import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.ServerId;
@@ -189,8 +189,8 @@ class SlowDiskTest {
     @Test
     void extendsElectionTimeoutForFourTimeoutsAfterSlowWrite() {
         List<Long> draws = new ArrayList<>();
-        SlowDiskDetector disk =
-                new SlowDiskDetector(
+        DiskStage disk =
+                new DiskStage(
                         (min, max) -> {
                             assertThat(max - min).isEqualTo(100);
                             return min;
@@ -205,7 +205,7 @@ class SlowDiskTest {
 
     @Test
     void doesNotExtendLeadersTimeoutUntilItMustStepDown() {
-        SlowDiskDetector disk = new SlowDiskDetector((min, _) -> min, 100);
+        DiskStage disk = new DiskStage((min, _) -> min, 100);
         disk.update(-199, 0, status(Standing.LEADER, 0));
         disk.update(0, 199, status(Standing.LEADER, 1));
         assertThat(disk.shouldTransfer()).isTrue();

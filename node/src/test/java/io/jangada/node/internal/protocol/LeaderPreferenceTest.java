@@ -104,7 +104,12 @@ class LeaderPreferenceTest {
                                     new ProtocolInput.Received(OTHER, request)))
                     .containsExactly(
                             new PeerMessage.Progress(
-                                    new ProgressMessage.Report(1, 1, Long.MAX_VALUE, declines)));
+                                    new ProgressMessage.Report(
+                                            1,
+                                            1,
+                                            Long.MAX_VALUE,
+                                            declines,
+                                            ProgressMessage.Activity.WORKING)));
         }
     }
 }

@@ -147,7 +147,11 @@ class ProtocolTest {
     /** Answers the request to {@code OTHER} among {@code outputs}. */
     private List<ProtocolOutput> report(long millis, List<ProtocolOutput> outputs, long applied) {
         for (ProtocolOutput output : outputs) {
-            if (output instanceof ProtocolOutput.Send(var to, PeerMessage.Progress(var request))
+            if (output
+                            instanceof
+                            ProtocolOutput.Send(
+                                    var to,
+                                    PeerMessage.Progress(ProgressMessage.Request request))
                     && to.equals(OTHER)) {
                 var report = new ProgressMessage.Report(2, request.sequence(), applied, false);
                 return step(

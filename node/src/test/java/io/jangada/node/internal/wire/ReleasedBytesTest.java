@@ -115,6 +115,23 @@ class ReleasedBytesTest {
                         new Message.SnapshotChunk(5, 0, 5, 7, Sizes.of(10)),
                         payload("20" + longs(9) + "01")),
                 TrafficClass.CONTROL);
+        assertFrame(
+                new PeerMessage.Progress(
+                        new ProgressMessage.Report(5, 7, 9, false, ProgressMessage.Activity.IDLE)),
+                frame(
+                        new Message.SnapshotChunk(5, 0, 5, 7, Sizes.of(11)),
+                        payload("20" + longs(9) + "0002")),
+                TrafficClass.CONTROL);
+        assertFrame(
+                new PeerMessage.Progress(new ProgressMessage.LeaderReport(5, 7, 9, true, false)),
+                frame(
+                        new Message.SnapshotChunk(5, 0, 5, 7, Sizes.of(11)),
+                        payload("23" + longs(9) + "0100")),
+                TrafficClass.CONTROL);
+        assertFrame(
+                new PeerMessage.Progress(new ProgressMessage.Probe(5, 16)),
+                frame(new Message.Forward(5, Sizes.of(16)), payload(longs(0) + longs(0))),
+                TrafficClass.APPEND);
     }
 
     @Test

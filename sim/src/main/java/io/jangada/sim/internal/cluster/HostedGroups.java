@@ -42,6 +42,10 @@ public final class HostedGroups {
         return settled;
     }
 
+    List<SimWorld<?>> groups() {
+        return groups;
+    }
+
     boolean isFirst(SimWorld<?> group) {
         return groups.getFirst().equals(group);
     }
@@ -71,6 +75,17 @@ public final class HostedGroups {
                                     .toList()));
         }
         groups.forEach(SimWorld::begin);
+        if (first.find(SickMembers.class).isEmpty()) {
+            scheduleAccidents(first);
+        }
+        first.runFaultPhase();
+        if (!hasViolation()) {
+            heal();
+        }
+        return groups.stream().map(this::finish).reduce(HostedGroups::merge).orElseThrow();
+    }
+
+    private void scheduleAccidents(SimWorld<?> first) {
         Choice choice = first.choice("host accidents");
         first.repeatDuringFaults(
                 choice,
@@ -83,11 +98,6 @@ public final class HostedGroups {
         Choice drains = first.choice("host drains");
         first.repeatDuringFaults(
                 drains, 2 * ACCIDENT_INTERVAL_NANOS_MAX, () -> drainAndRestart(first, drains));
-        first.runFaultPhase();
-        if (!hasViolation()) {
-            heal();
-        }
-        return groups.stream().map(this::finish).reduce(HostedGroups::merge).orElseThrow();
     }
 
     /** Several hosts may drain at once, and the operator drains one again if it crashes. */

@@ -754,6 +754,11 @@ public final class SimHost<R> {
         }
 
         @Override
+        public long receivedChunks(ServerId peer) {
+            return world.network().receivedChunks(world.host(peer).number, number);
+        }
+
+        @Override
         public boolean detectsSilentPeers() {
             return shared != null;
         }

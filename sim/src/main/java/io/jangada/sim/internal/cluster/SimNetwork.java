@@ -16,11 +16,28 @@ public final class SimNetwork {
 
     private static final long DUPLICATE_DELAY_MAX_NANOS = 60_000_000_000L;
 
+    /** Simulated commands are tiny, so any frame with one stands for a full packet. */
+    private static final int LARGE_PACKET_BYTES = 24;
+
+    /** A slow link delivers its entries at this interval, which exceeds every limit on a stall. */
+    private static final long SLOW_FRAME_NANOS = 4_000_000_000L;
+
     /** The link from one member to another, in one direction. */
     private static final class DirectedLink {
         final Choice random;
         long cutUntil;
         long clogUntil;
+
+        /** Until when each connection delivers nothing, and reports no loss. */
+        final EnumMap<TrafficClass, Long> stuckUntil = new EnumMap<>(TrafficClass.class);
+
+        long largePacketsLostUntil;
+        long slowUntil;
+
+        /** Until when the bytes of a slow link's frames keep arriving. */
+        long trickleUntil;
+
+        long chunks;
 
         /** Incremented when the connections are reset, which drops the messages in flight. */
         int generation;
@@ -69,7 +86,7 @@ public final class SimNetwork {
             delay += link.random.spread(pace.netMax(), 100 * pace.netMax());
         }
         boolean late = inStorm && storm.delays() > 0;
-        long time = Math.max(now + delay, link.clogUntil);
+        long time = Math.max(Math.max(now + delay, link.clogUntil), heldUntil(link, frame));
         if (pace.ordered() && !late) {
             time = link.lastArrival.merge(TrafficClass.of(frame.message()), time, Math::max);
         }
@@ -79,6 +96,45 @@ public final class SimNetwork {
             long again = link.random.spread(pace.netMin(), DUPLICATE_DELAY_MAX_NANOS);
             deliver(link, time + again, from, to, frame);
         }
+    }
+
+    /** As with TCP, a packet that is lost again and again holds up all that follows it. */
+    private long heldUntil(DirectedLink link, Frame frame) {
+        TrafficClass type = TrafficClass.of(frame.message());
+        long now = world.now();
+        if (type != TrafficClass.CONTROL
+                && link.largePacketsLostUntil > now
+                && frame.payloads().stream().anyMatch(one -> one.size() >= LARGE_PACKET_BYTES)) {
+            link.stuckUntil.put(type, link.largePacketsLostUntil);
+        }
+        if (type == TrafficClass.APPEND && link.slowUntil > now) {
+            link.trickleUntil =
+                    Math.min(link.slowUntil, (now / SLOW_FRAME_NANOS + 1) * SLOW_FRAME_NANOS);
+            return link.trickleUntil;
+        }
+        return link.stuckUntil.getOrDefault(type, 0L);
+    }
+
+    /** See {@link io.jangada.node.Transport#receivedChunks}. */
+    long receivedChunks(int from, int to) {
+        DirectedLink link = links[from][to];
+        return link.trickleUntil > world.now() ? ++link.chunks : link.chunks;
+    }
+
+    void stick(int from, int to, TrafficClass type, long until) {
+        links[from][to].stuckUntil.put(type, until);
+    }
+
+    boolean isStuck(int from, int to, TrafficClass type) {
+        return links[from][to].stuckUntil.getOrDefault(type, 0L) > world.now();
+    }
+
+    void loseLargePackets(int from, int to, long until) {
+        links[from][to].largePacketsLostUntil = until;
+    }
+
+    void slowDown(int from, int to, long until) {
+        links[from][to].slowUntil = until;
     }
 
     private void deliver(DirectedLink link, long time, int from, int to, Frame frame) {

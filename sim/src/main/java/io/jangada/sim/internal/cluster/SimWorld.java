@@ -269,6 +269,10 @@ public final class SimWorld<R> {
         coverage.count(what);
     }
 
+    long seed() {
+        return seed;
+    }
+
     public Setup setup() {
         return setup;
     }

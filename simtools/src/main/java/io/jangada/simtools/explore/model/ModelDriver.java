@@ -342,7 +342,17 @@ public final class ModelDriver {
         long applied =
                 isDamaged() || bounds.isSlow(self) ? core().status().lastApplied() : Long.MAX_VALUE;
         return new Facts(
-                0, admission, false, false, firstSuspectIndex, false, false, applied, applied);
+                0,
+                admission,
+                false,
+                false,
+                firstSuspectIndex,
+                false,
+                false,
+                applied,
+                applied,
+                ProgressMessage.Activity.WORKING,
+                false);
     }
 
     private boolean isConnected(long peer) {
@@ -451,7 +461,7 @@ public final class ModelDriver {
 
     private void send(ServerId to, PeerMessage body) {
         Message message = body instanceof PeerMessage.Core core ? core.message() : null;
-        if (body instanceof PeerMessage.Progress(var request)
+        if (body instanceof PeerMessage.Progress(ProgressMessage.Request request)
                 && !bounds.feature().hasSlowServer()) {
             // The most permissive response, so that the model needs no progress messages.
             var report =

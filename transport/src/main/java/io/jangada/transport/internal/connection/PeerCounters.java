@@ -3,6 +3,7 @@ package io.jangada.transport.internal.connection;
 import io.jangada.node.Clock;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Traffic;
+import io.jangada.transport.internal.socket.ChunkCounter;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -31,6 +32,10 @@ public final class PeerCounters {
     /** Receives each measured round-trip time, in nanoseconds. */
     final LongConsumer roundTripListener;
 
+    // Guarded by this.
+    private ChunkCounter appendChunks = new ChunkCounter();
+    private long chunkOffset;
+
     public PeerCounters(Clock clock, LongConsumer roundTripListener) {
         this.clock = clock;
         this.roundTripListener = roundTripListener;
@@ -42,6 +47,17 @@ public final class PeerCounters {
     void countInboundStream() {
         lastHelloNanos = clock.now();
         activeIn.incrementAndGet();
+    }
+
+    /** Continues the count of {@link #receivedChunks} on a new append stream. */
+    synchronized void countChunksOf(ChunkCounter stream) {
+        chunkOffset = receivedChunks() - stream.count();
+        appendChunks = stream;
+    }
+
+    /** See {@link io.jangada.node.Transport#receivedChunks}. */
+    public synchronized long receivedChunks() {
+        return chunkOffset + appendChunks.count();
     }
 
     public Traffic toTraffic(ServerId peer) {

@@ -30,6 +30,7 @@ import io.jangada.transport.internal.handshake.HandshakeErrors;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.PeerDirectory;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
+import io.jangada.transport.internal.socket.ChunkCounter;
 import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.jspecify.annotations.Nullable;
@@ -280,6 +281,10 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
         call.sendHeaders(new Metadata());
         if (hello.type().carriesRaftMessages()) {
             stream.peerCounters.countInboundStream();
+        }
+        ChunkCounter chunks = call.getAttributes().get(ChunkCounter.KEY);
+        if (chunks != null && hello.type() == ConnectionType.APPEND) {
+            stream.peerCounters.countChunksOf(chunks);
         }
         InboundStream older = streams.put(stream.key, stream);
         if (older != null) {

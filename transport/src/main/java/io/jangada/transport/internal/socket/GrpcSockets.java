@@ -52,7 +52,7 @@ public final class GrpcSockets {
     }
 
     public static ServerBuilder<?> serverBuilder(TransportSettings settings, PeerSockets sockets) {
-        return harden(sockets.newServerBuilder(settings))
+        return harden(ChunkCounter.install(sockets.newServerBuilder(settings)))
                 .maxInboundMessageSize(PeerProtocol.messageBytesMax(settings.limits()));
     }
 

@@ -1,8 +1,11 @@
-package io.jangada.node.internal.leadership;
+package io.jangada.node.internal.progress;
 
+import io.jangada.node.Readiness;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 import io.jangada.raft.Timeouts;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects a slow or stuck disk and keeps its member from leading. Such a leader still sends
@@ -15,9 +18,12 @@ import io.jangada.raft.Timeouts;
  *
  * <p>A follower with a slow disk waits longer before it campaigns, because persisting its own vote
  * would be slow too. It does not wait forever: a cluster in which all disks are slow still needs a
- * leader. Owned by the driver.
+ * leader.
+ *
+ * <p>The stage is stalled sooner if the others get ahead meanwhile. That can hold for a minority
+ * only, so equally slow disks leave the majority ready. Owned by the driver.
  */
-public final class SlowDiskDetector implements Timeouts {
+public final class DiskStage implements Timeouts {
     /** A disk counts as slow for this many election timeouts after its last slow write. */
     private static final int SLOW_FOR_ELECTION_TIMEOUTS = 4;
 
@@ -37,8 +43,17 @@ public final class SlowDiskDetector implements Timeouts {
     private boolean behind;
     private boolean stuck;
 
-    public SlowDiskDetector(Timeouts random, long electionTimeoutNanos) {
+    private final StallLimits limits;
+    private long writeAgeNanos;
+
+    /** The part of that age in which this process ran; the next field, while others were ahead. */
+    private long waitingNanos;
+
+    private long outrunNanos;
+
+    public DiskStage(Timeouts random, long electionTimeoutNanos) {
         this.random = random;
+        this.limits = StallLimits.of(electionTimeoutNanos);
         this.electionTimeoutNanos = electionTimeoutNanos;
     }
 
@@ -49,6 +64,7 @@ public final class SlowDiskDetector implements Timeouts {
      */
     public void update(long nowNanos, long writeAgeNanos, Status status) {
         lastTickNanos = nowNanos;
+        this.writeAgeNanos = writeAgeNanos;
         boolean slow = writeAgeNanos >= electionTimeoutNanos / 2;
         if (slow) {
             slowAtNanos = lastTickNanos;
@@ -65,6 +81,25 @@ public final class SlowDiskDetector implements Timeouts {
         boolean leader = status.role() == Standing.LEADER;
         stuck = leader && committedWithoutUs && writeAgeNanos >= 2 * electionTimeoutNanos;
         isLeader = leader && !stuck;
+    }
+
+    /** Follows {@link #update}, with whether a majority has stored what this member has not. */
+    void updateStall(long elapsedNanos, boolean othersAhead) {
+        waitingNanos = Math.min(waitingNanos + elapsedNanos, writeAgeNanos);
+        outrunNanos = othersAhead ? Math.min(outrunNanos + elapsedNanos, writeAgeNanos) : 0;
+    }
+
+    boolean isStalled() {
+        return outrunNanos >= limits.provenNanos() || waitingNanos >= limits.unprovenNanos();
+    }
+
+    @Nullable Stall stall() {
+        return isStalled()
+                ? new Stall(
+                        Readiness.Stage.DISK,
+                        waitingNanos,
+                        "no write of the log or the vote has completed")
+                : null;
     }
 
     /** Whether a leader should transfer its leadership. */

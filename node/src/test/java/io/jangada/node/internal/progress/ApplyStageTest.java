@@ -7,15 +7,14 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayList;
 import java.util.List;
 
-class ApplyMonitorTest {
+class ApplyStageTest {
     private static final long TIMEOUT = 10;
 
-    private final ApplyMonitor monitor = new ApplyMonitor(TIMEOUT, 0);
-    private long now;
+    private final ApplyStage monitor = new ApplyStage(TIMEOUT);
 
     private void run(long ticks, long readyIndex, long appliedIndex) {
         for (long i = 0; i < ticks; i++) {
-            monitor.update(++now, readyIndex, appliedIndex, true);
+            monitor.update(1, readyIndex, appliedIndex);
         }
     }
 
@@ -50,30 +49,25 @@ class ApplyMonitorTest {
     }
 
     @Test
-    void pauseOfProcessIsNoStall() {
-        run(1, 8, 7);
-        now += 100 * TIMEOUT;
-        run(1, 8, 7);
-        assertThat(monitor.isBehind()).isFalse();
-    }
-
-    @Test
     void reportsStallAtDoublingIntervalsAndItsEnd() {
         List<String> events = new ArrayList<>();
-        monitor.setListener(
-                new ApplyMonitor.Listener() {
+        StallReporter reporter = new StallReporter();
+        var listener =
+                new ProgressMonitor.Listener() {
                     @Override
-                    public void stuck(long appliedIndex, long stalledNanos) {
-                        events.add("stuck " + stalledNanos);
+                    public void stalled(Stall stall) {
+                        events.add("stuck " + stall.nanos());
                     }
 
                     @Override
-                    public void resumed(long stalledNanos) {
-                        events.add("resumed " + stalledNanos);
+                    public void resumed(Stall stall) {
+                        events.add("resumed " + stall.nanos());
                     }
-                });
-        run(30 * TIMEOUT, 1, 0);
-        run(30 * TIMEOUT, 1, 1);
+                };
+        for (int tick = 0; tick < 60 * TIMEOUT; tick++) {
+            run(1, 1, tick < 30 * TIMEOUT ? 0 : 1);
+            reporter.update(monitor.stall(), listener);
+        }
         assertThat(events).containsExactly("stuck 50", "stuck 100", "stuck 200", "resumed 300");
     }
 }

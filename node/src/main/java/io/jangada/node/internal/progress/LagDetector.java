@@ -1,4 +1,4 @@
-package io.jangada.node.internal.read;
+package io.jangada.node.internal.progress;
 
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Standing;

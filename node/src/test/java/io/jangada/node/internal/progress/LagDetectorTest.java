@@ -1,4 +1,4 @@
-package io.jangada.node.internal.read;
+package io.jangada.node.internal.progress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

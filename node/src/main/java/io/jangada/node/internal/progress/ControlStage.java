@@ -1,0 +1,97 @@
+package io.jangada.node.internal.progress;
+
+import io.jangada.node.Readiness;
+import io.jangada.node.internal.protocol.Quorums;
+import io.jangada.raft.Members;
+import io.jangada.raft.ServerId;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.TreeMap;
+
+/**
+ * Watches the connections for small messages between a leader and its followers. Entries and their
+ * acknowledgements keep all election timers from expiring, but linearizable reads need heartbeats.
+ */
+final class ControlStage {
+    private static final int LEADER_SILENT_TIMEOUTS = 2;
+
+    private final StallLimits limits;
+    private final long timeoutNanos;
+
+    /** The time for which this member has been awake under the current leader. */
+    private long nowNanos;
+
+    /** On a leader, when each follower last answered a heartbeat. */
+    private final TreeMap<ServerId, Long> answeredAtNanos = new TreeMap<>();
+
+    /** On a follower, when the last small message came from the leader. */
+    private long receivedAtNanos;
+
+    /** On a follower, whether the leader's last report said that no response reaches it. */
+    private boolean unheard;
+
+    private long unheardNanos;
+
+    ControlStage(StallLimits limits, long electionTimeoutNanos) {
+        this.limits = limits;
+        this.timeoutNanos = electionTimeoutNanos;
+    }
+
+    void onLeaderChanged() {
+        nowNanos = 0;
+        receivedAtNanos = 0;
+        unheard = false;
+        answeredAtNanos.clear();
+    }
+
+    void onHeartbeatAnswered(ServerId follower) {
+        answeredAtNanos.put(follower, nowNanos);
+    }
+
+    void onMessageFromLeader() {
+        receivedAtNanos = nowNanos;
+    }
+
+    void onLeaderReport(boolean heard) {
+        unheard = !heard;
+    }
+
+    /**
+     * Called at every tick of a member that is not quiet.
+     *
+     * @param responds whether this member follows a leader, and its disk lets it respond
+     */
+    void update(long elapsedNanos, boolean responds) {
+        nowNanos += elapsedNanos;
+        receivedAtNanos = responds ? receivedAtNanos : nowNanos;
+        unheardNanos = responds && unheard ? unheardNanos + elapsedNanos : 0;
+    }
+
+    /** Whether the leader {@code self} has confirmed its leadership with no quorum for too long. */
+    boolean isQuorumSilent(ServerId self, Members members) {
+        long sinceNanos = nowNanos - LEADER_SILENT_TIMEOUTS * timeoutNanos;
+        // A new voter gets its time from the first review.
+        return !Quorums.isQuorum(
+                members,
+                id ->
+                        id.equals(self)
+                                || answeredAtNanos.computeIfAbsent(id, same -> nowNanos)
+                                        > sinceNanos);
+    }
+
+    @Nullable Stall stall() {
+        if (unheardNanos >= limits.provenNanos()) {
+            return new Stall(
+                    Readiness.Stage.REPLICATION,
+                    unheardNanos,
+                    "the leader's messages arrive, but it has received no response");
+        }
+        return nowNanos - receivedAtNanos < limits.provenNanos()
+                ? null
+                : new Stall(
+                        Readiness.Stage.REPLICATION,
+                        nowNanos - receivedAtNanos,
+                        "the leader's entries arrive, but none of its heartbeats has");
+    }
+}

@@ -1,0 +1,73 @@
+package io.jangada.node.internal.progress;
+
+import io.jangada.node.internal.context.MemberContext;
+import io.jangada.node.internal.protocol.Protocol;
+import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.internal.wire.ProgressMessage.LeaderReport;
+import io.jangada.raft.PeerStatus;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Status;
+
+import java.util.TreeMap;
+
+/**
+ * Sends a leader's {@link LeaderReport}s: to each follower once in an election timeout, and in
+ * response to a probe. They bypass the protocol, so they wake no quiet member.
+ */
+final class LeaderReports {
+    private final MemberContext<?> member;
+    private final Protocol protocol;
+
+    /** The time since the last report to each follower. */
+    private final TreeMap<ServerId, Long> ageNanos = new TreeMap<>();
+
+    private final TreeMap<ServerId, Long> probes = new TreeMap<>();
+
+    LeaderReports(MemberContext<?> member, Protocol protocol) {
+        this.member = member;
+        this.protocol = protocol;
+    }
+
+    void onLeaderChanged() {
+        ageNanos.clear();
+        probes.clear();
+    }
+
+    /** Called at every tick. */
+    void update(long elapsedNanos) {
+        long timeoutNanos = member.electionTimeoutNanos();
+        for (PeerStatus peer : protocol.core().peers()) {
+            long age = ageNanos.getOrDefault(peer.peer(), timeoutNanos) + elapsedNanos;
+            ageNanos.put(peer.peer(), age);
+            if (age >= timeoutNanos && !protocol.isQuiet()) {
+                send(peer);
+            }
+        }
+    }
+
+    void onProbe(ServerId from) {
+        for (PeerStatus peer : protocol.core().peers()) {
+            if (peer.peer().equals(from)) {
+                probes.merge(from, 1L, Long::sum);
+                send(peer);
+            }
+        }
+    }
+
+    private void send(PeerStatus peer) {
+        ServerId to = peer.peer();
+        if (!protocol.isOlderRelease(to)) {
+            Status status = protocol.core().status();
+            long arrivals = member.transport().receivedChunks(to) + probes.getOrDefault(to, 0L);
+            var report =
+                    new LeaderReport(
+                            status.currentTerm(),
+                            status.commitIndex(),
+                            arrivals,
+                            peer.heard(),
+                            protocol.needsSnapshot(peer));
+            member.sender().send(to, new PeerMessage.Progress(report));
+            ageNanos.put(to, 0L);
+        }
+    }
+}

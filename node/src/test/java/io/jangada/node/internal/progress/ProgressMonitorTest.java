@@ -1,0 +1,213 @@
+package io.jangada.node.internal.progress;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.Outcome;
+import io.jangada.node.ReadMode;
+import io.jangada.node.ReadOutcome;
+import io.jangada.node.Readiness;
+import io.jangada.node.Reason;
+import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.internal.wire.ProgressMessage;
+import io.jangada.node.support.VirtualCluster;
+import io.jangada.node.support.VirtualCluster.VirtualMember;
+import io.jangada.raft.Message;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Members that answer heartbeats and do no work, on virtual time. The simulator has more cases. */
+class ProgressMonitorTest {
+    private static final long ELECTION = 150 * VirtualCluster.MILLISECOND;
+    private static final long SECOND = 1000 * VirtualCluster.MILLISECOND;
+
+    private final VirtualCluster world = new VirtualCluster(3, 3);
+
+    /** Returns the leader, once all members are ready. */
+    private VirtualMember start() {
+        VirtualMember leader = world.leader();
+        world.all().forEach(each -> world.await(each.member.read(ReadMode.READ_INDEX)));
+        world.until(this::areAllReady);
+        return leader;
+    }
+
+    private boolean areAllReady() {
+        return world.all().stream().allMatch(each -> each.member.readiness().isReady());
+    }
+
+    private void writeFor(VirtualMember at, long nanos) {
+        for (long past = 0; past < nanos; past += SECOND / 10) {
+            var _ = at.add(1);
+            world.run(SECOND / 10);
+        }
+    }
+
+    private void loseEntriesOfTerm(long term) {
+        world.lost = message -> message instanceof Message.AppendEntries && message.term() == term;
+    }
+
+    private static long termOf(VirtualMember member) {
+        return member.member.status().currentTerm();
+    }
+
+    private static void assertStalled(VirtualMember member, Readiness.Stage stage) {
+        Readiness readiness = member.member.readiness();
+        assertThat(readiness.cause()).as("%s", readiness).isEqualTo(Readiness.Cause.STALLED);
+        assertThat(readiness.stage()).contains(stage);
+        assertThat(readiness.reason()).contains(stage.toString());
+    }
+
+    @Test
+    void leaderWhoseEntriesAreLostGivesWayAndItsProposalIsAppliedOnce() {
+        VirtualMember sick = start();
+        loseEntriesOfTerm(termOf(sick));
+        var write = sick.add(7);
+
+        world.run(2 * ELECTION - 20 * VirtualCluster.MILLISECOND);
+        assertThat(sick.isLeader()).isTrue();
+        world.run(ELECTION / 2);
+        assertThat(sick.isLeader()).isFalse();
+        assertStalled(sick, Readiness.Stage.REPLICATION);
+
+        assertThat(world.leader()).isNotSameAs(sick);
+        assertThat(world.await(write)).isInstanceOf(Outcome.Applied.class);
+        world.until(this::areAllReady);
+        assertThat(sick.counter.sum).isEqualTo(7);
+    }
+
+    @Test
+    void leaderStaysAndIsUnreadyIfTheOthersAreNoQuorum() {
+        VirtualMember leader = start();
+        world.partitioned.add(world.follower().id);
+        loseEntriesOfTerm(termOf(leader));
+
+        writeFor(leader, 4 * SECOND);
+
+        assertThat(leader.isLeader()).isTrue();
+        assertStalled(leader, Readiness.Stage.REPLICATION);
+        assertThat(world.await(leader.member.read(ReadMode.READ_INDEX)))
+                .isInstanceOf(ReadOutcome.Ready.class);
+    }
+
+    @Test
+    void leaderStaysIfItsFollowersRunAnOlderRelease() {
+        VirtualMember leader = start();
+        for (VirtualMember each : List.copyOf(world.all())) {
+            if (each != leader) {
+                world.older.add(each.id);
+                world.restart(each);
+            }
+        }
+        loseEntriesOfTerm(termOf(leader));
+
+        writeFor(leader, 20 * ELECTION);
+
+        assertThat(leader.isLeader()).isTrue();
+    }
+
+    @Test
+    void electionsGetRareIfNoLinkCarriesEntries() {
+        VirtualMember first = start();
+        long term = termOf(first);
+        world.lost = message -> message instanceof Message.AppendEntries;
+
+        writeFor(first, 200 * ELECTION);
+
+        assertThat(termOf(first) - term).isBetween(1L, 12L);
+    }
+
+    @Test
+    void followerWithHungDiskIsUnreadyUntilTheWriteEnds() {
+        VirtualMember leader = start();
+        VirtualMember sick = world.follower();
+        sick.disk.writeNanos = 60 * SECOND;
+        world.await(leader.add(1));
+
+        world.run(2800 * VirtualCluster.MILLISECOND);
+        assertThat(areAllReady()).isTrue();
+        world.run(SECOND / 2);
+        assertStalled(sick, Readiness.Stage.DISK);
+        assertThat(leader.member.readiness().isReady()).isTrue();
+
+        sick.disk.writeNanos = 0;
+        world.run(ELECTION);
+        assertThat(areAllReady()).isTrue();
+    }
+
+    @Test
+    void equallySlowDisksLeaveAllReadyUntilNoRequestCouldSucceed() {
+        VirtualMember leader = start();
+        world.all().forEach(each -> each.disk.writeNanos = 60 * SECOND);
+        var _ = leader.add(1);
+
+        world.run(6800 * VirtualCluster.MILLISECOND);
+        assertThat(areAllReady()).isTrue();
+        world.run(SECOND / 2);
+
+        world.all().forEach(each -> assertStalled(each, Readiness.Stage.DISK));
+        assertThat(leader.isLeader()).isTrue();
+    }
+
+    @Test
+    void followerStaysUnreadyUntilLargeProbeReachesLeader() {
+        start();
+        VirtualMember sick = world.follower();
+        world.lost = message -> message instanceof Message.Forward;
+        world.intercept = message -> isProbe(message, 0);
+        var lost = sick.add(1);
+        world.run(3500 * VirtualCluster.MILLISECOND);
+        assertStalled(sick, Readiness.Stage.REPLICATION);
+        assertThat(sick.add(1)).isCompletedWithValue(new Outcome.Refused<>(Reason.BEHIND));
+
+        world.intercept = message -> isProbe(message, 1500);
+        assertThat(world.await(lost)).isEqualTo(new Outcome.Refused<>(Reason.TIMED_OUT));
+        world.run(10 * SECOND);
+        assertStalled(sick, Readiness.Stage.REPLICATION);
+
+        world.intercept = _ -> false;
+        world.run(2 * ELECTION);
+        assertThat(areAllReady()).isTrue();
+    }
+
+    private static boolean isProbe(PeerMessage message, int bytesMin) {
+        return message instanceof PeerMessage.Progress(ProgressMessage.Probe probe)
+                && probe.bytes() >= bytesMin;
+    }
+
+    @Test
+    void heldUpRaftThreadIsFoundByTheThreadThatAsksButPauseIsNot() {
+        AtomicLong now = new AtomicLong();
+        RaftThreadStage stage = new RaftThreadStage(StallLimits.of(ELECTION), now::get);
+        stage.expectTurn(0, SECOND / 10);
+
+        now.set(60 * SECOND);
+        assertThat(stage.stall()).as("right after a pause of the process").isNull();
+        stage.expectTurn(now.get(), 0);
+        now.addAndGet(SECOND);
+        assertThat(stage.stall()).isNull();
+
+        now.addAndGet(1500 * VirtualCluster.MILLISECOND);
+        assertThat(stage.stall()).isNull();
+        now.addAndGet(SECOND / 2);
+        assertThat(stage.stall()).extracting(Stall::stage).isEqualTo(Readiness.Stage.RAFT);
+
+        stage.expectTurn(now.get(), Long.MAX_VALUE);
+        now.addAndGet(3600 * SECOND);
+        assertThat(stage.stall()).isNull();
+    }
+
+    @Test
+    void pauseOfTheProcessIsNoStall() {
+        VirtualMember leader = start();
+        VirtualMember paused = world.follower();
+        paused.applying = false;
+        world.await(leader.add(1));
+        world.run(ELECTION / 3);
+
+        world.leap(100 * ELECTION);
+
+        assertThat(paused.member.readiness().stage()).isEmpty();
+    }
+}

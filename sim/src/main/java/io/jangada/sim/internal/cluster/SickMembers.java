@@ -1,0 +1,105 @@
+package io.jangada.sim.internal.cluster;
+
+import io.jangada.raft.ServerId;
+import io.jangada.sim.chance.Choice;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayDeque;
+import java.util.List;
+
+/**
+ * Gives one {@link Sickness} to the leader, then to a follower, and then to all members.
+ * Consecutive seeds take the sicknesses in turn. If the scene has no faults of its own, a {@link
+ * SicknessCheck} judges each episode.
+ */
+public final class SickMembers implements Extension {
+    /** The members that an episode makes sick. */
+    public enum Target {
+        LEADER,
+        FOLLOWER,
+        ALL
+    }
+
+    private static final long SECOND = 1_000_000_000;
+    private static final long POLL_NANOS = SECOND / 10;
+
+    /** Longer than the longest limit on a stall, and the request timeout after it. */
+    private static final long EPISODE_NANOS = 12 * SECOND;
+
+    static final long RECOVERY_NANOS = 5 * SECOND;
+
+    private final SimWorld<?> world;
+    private final Sickness sickness;
+    private final Choice choice;
+    private final ArrayDeque<Target> targets = new ArrayDeque<>(List.of(Target.values()));
+    private @Nullable SicknessCheck check;
+
+    public SickMembers(SimWorld<?> world) {
+        this.world = world;
+        this.sickness = sicknessOf(world.seed());
+        this.choice = world.choice("sick members");
+    }
+
+    public static Sickness sicknessOf(long seed) {
+        List<Sickness> all = List.of(Sickness.values());
+        return all.get(Math.floorMod(seed, all.size()));
+    }
+
+    /** The coverage counter of the episodes that were judged. */
+    public static String label(Sickness sickness, Target target) {
+        return "judged " + sickness + " of " + target;
+    }
+
+    @Override
+    public void begin() {
+        world.after(3 * world.electionTimeout(), this::awaitNext);
+    }
+
+    private boolean isUndisturbed() {
+        return world.faults().isEmpty()
+                && !world.setup().changes()
+                && world.hosts().stream().allMatch(SimHost::isShipped);
+    }
+
+    private void awaitNext() {
+        if (targets.isEmpty() || world.now() + EPISODE_NANOS >= world.setup().troubled()) {
+            return;
+        }
+        List<? extends SimHost<?>> leaders = world.leadingHosts();
+        if (leaders.size() == 1
+                && (!isUndisturbed() || world.hosts().stream().allMatch(SicknessCheck::isReady))) {
+            inflict(targets.remove(), leaders.getFirst());
+            world.after(EPISODE_NANOS + RECOVERY_NANOS, this::awaitNext);
+        } else {
+            world.after(POLL_NANOS, this::awaitNext);
+        }
+    }
+
+    private void inflict(Target target, SimHost<?> leader) {
+        List<ServerId> others = world.peers(leader).stream().map(host -> host.id).toList();
+        List<ServerId> sick =
+                switch (others.isEmpty() ? Target.LEADER : target) {
+                    case LEADER -> List.of(leader.id);
+                    case FOLLOWER -> List.of(others.get(choice.below(others.size())));
+                    case ALL -> world.hosts().stream().map(host -> host.id).toList();
+                };
+        long until = world.now() + EPISODE_NANOS;
+        world.trace("!", sickness, "of", sick);
+        for (SimWorld<?> group : world.hosted == null ? List.of(world) : world.hosted.groups()) {
+            sick.forEach(id -> sickness.inflict(group, id, until));
+        }
+        if (isUndisturbed()) {
+            world.count(label(sickness, target));
+            check = new SicknessCheck(world, sickness, sick, until);
+            check.poll();
+        }
+    }
+
+    @Override
+    public void onStep(SimHost<?> host, CoreStep step) {
+        if (check != null) {
+            check.onStep(host, step);
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.jangada.sim.internal.cluster;
+
+import io.jangada.node.internal.wire.TrafficClass;
+import io.jangada.raft.ServerId;
+
+/** A fault under which a member keeps running, and no operation or connection reports an error. */
+public enum Sickness {
+    DISK_HUNG,
+    DISK_SLOW,
+    DISK_FULL,
+    APPLY_STUCK,
+    LARGE_PACKETS_LOST,
+    LINK_SLOW,
+    APPEND_OUT_LOST,
+    APPEND_IN_LOST,
+    CONTROL_OUT_LOST,
+    CONTROL_IN_LOST,
+    ALL_OUT_LOST,
+    ALL_IN_LOST;
+
+    /** A write and its fsync then take up to two and a half election timeouts. */
+    private static final double SLOW_OPERATION_TIMEOUTS = 1.25;
+
+    /** Whether all work still gets done. */
+    boolean isMerelySlow() {
+        return this == DISK_SLOW || this == LINK_SLOW;
+    }
+
+    /** Makes the member of {@code world} on the host {@code id} sick. */
+    <R> void inflict(SimWorld<R> world, ServerId id, long until) {
+        SimHost<R> host = world.host(id);
+        DiskFaultModel disk = host.shared == null ? host.diskFaults : host.shared.faults;
+        switch (this) {
+            case DISK_HUNG -> disk.slowDown(Double.MAX_VALUE, until);
+            case DISK_SLOW ->
+                    disk.slowDown(
+                            SLOW_OPERATION_TIMEOUTS
+                                    * (double) world.electionTimeout()
+                                    / (double) world.setup().pace().diskMax(),
+                            until);
+            case DISK_FULL -> disk.setFullUntil(until);
+            case APPLY_STUCK -> host.stallApplyUntil(until);
+            default -> world.peers(host).forEach(peer -> inflictOnLink(world, host, peer, until));
+        }
+    }
+
+    private <R> void inflictOnLink(
+            SimWorld<R> world, SimHost<R> host, SimHost<R> peer, long until) {
+        SimNetwork network = world.network();
+        int sick = host.number;
+        int other = peer.number;
+        // Hosts notice a silent control connection, and then it is no longer silent.
+        Sickness fault =
+                world.isHosted() && this == CONTROL_OUT_LOST
+                        ? ALL_OUT_LOST
+                        : world.isHosted() && this == CONTROL_IN_LOST ? ALL_IN_LOST : this;
+        switch (fault) {
+            case LARGE_PACKETS_LOST -> {
+                network.loseLargePackets(sick, other, until);
+                network.loseLargePackets(other, sick, until);
+            }
+            case LINK_SLOW -> {
+                network.slowDown(sick, other, until);
+                network.slowDown(other, sick, until);
+            }
+            case APPEND_OUT_LOST -> network.stick(sick, other, TrafficClass.APPEND, until);
+            case APPEND_IN_LOST -> network.stick(other, sick, TrafficClass.APPEND, until);
+            case CONTROL_OUT_LOST -> network.stick(sick, other, TrafficClass.CONTROL, until);
+            case CONTROL_IN_LOST -> network.stick(other, sick, TrafficClass.CONTROL, until);
+            case ALL_OUT_LOST -> world.faultInjector.cut(host, peer, until - world.now());
+            case ALL_IN_LOST -> world.faultInjector.cut(peer, host, until - world.now());
+            default -> throw new IllegalStateException(this + " is no fault of a link");
+        }
+    }
+}

@@ -1,0 +1,220 @@
+package io.jangada.sim.internal.cluster;
+
+import io.jangada.node.Member;
+import io.jangada.node.ReadMode;
+import io.jangada.node.ReadOutcome;
+import io.jangada.node.Readiness;
+import io.jangada.node.internal.wire.TrafficClass;
+import io.jangada.raft.Message;
+import io.jangada.raft.Output;
+import io.jangada.raft.ServerId;
+import io.jangada.raft.Standing;
+import io.jangada.raft.Status;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Judges one episode of {@link SickMembers}: progress (P1), health (P2, P3) and recovery (P4). */
+final class SicknessCheck {
+    private static final long SECOND = 1_000_000_000;
+    private static final long POLL_NANOS = SECOND / 20;
+    private static final int GIVE_WAY_TIMEOUTS = 5;
+
+    /** With room for several split votes. */
+    private static final int COMMIT_TIMEOUTS = 20;
+
+    /** Measures for how long a value that should change has stood still. */
+    private final class Standstill {
+        private long value = -1;
+        private long sinceNanos = world.now();
+
+        long update(boolean shouldChange, long current) {
+            if (!shouldChange || current != value) {
+                sinceNanos = world.now();
+            }
+            value = current;
+            return world.now() - sinceNanos;
+        }
+    }
+
+    /** What is known of one member. */
+    private final class Observed {
+        final Standstill commit = new Standstill();
+        final Standstill durable = new Standstill();
+        final Standstill applied = new Standstill();
+        final Standstill readAnswered = new Standstill();
+        final Standstill forwardArrived = new Standstill();
+        CompletableFuture<?> read = CompletableFuture.completedFuture(true);
+        long answeredReads;
+        long nextReadNanos;
+        boolean forwardIsStuck;
+    }
+
+    private final SimWorld<?> world;
+    private final Sickness sickness;
+    private final List<ServerId> sick;
+    private final long untilNanos;
+    private final long timeoutNanos;
+
+    /** Readiness follows within five of these. */
+    private final long healthUnitNanos;
+
+    private final boolean majorityIsWell;
+    private final long leadersBefore;
+    private final List<Observed> observed;
+    private final Standstill clusterCommit;
+
+    SicknessCheck(SimWorld<?> world, Sickness sickness, List<ServerId> sick, long untilNanos) {
+        this.world = world;
+        this.sickness = sickness;
+        this.sick = sick;
+        this.untilNanos = untilNanos;
+        this.timeoutNanos = world.electionTimeout();
+        this.healthUnitNanos = Math.max(SECOND, timeoutNanos);
+        this.majorityIsWell = 2 * sick.size() < world.hosts().size();
+        this.leadersBefore = world.leaders();
+        this.observed = world.hosts().stream().map(host -> new Observed()).toList();
+        this.clusterCommit = new Standstill();
+    }
+
+    static boolean isReady(SimHost<?> host) {
+        Member<?> member = host.member();
+        return member != null && member.readiness().isReady();
+    }
+
+    void poll() {
+        if (world.now() >= untilNanos) {
+            world.after(SickMembers.RECOVERY_NANOS - 2 * POLL_NANOS, this::checkRecovery);
+            return;
+        }
+        boolean isLed = false;
+        for (SimHost<?> host : world.hosts()) {
+            Member<?> member = host.member();
+            if (member != null) {
+                Status status = member.status();
+                isLed |= host.isLeader() && status.commitIndex() == status.lastLogIndex();
+                checkLeadership(host, status);
+                checkHealth(host, member);
+            }
+        }
+        long waitedNanos = clusterCommit.update(!isLed, world.oracle().committed());
+        require(
+                !majorityIsWell
+                        || sickness.isMerelySlow()
+                        || waitedNanos < COMMIT_TIMEOUTS * timeoutNanos,
+                "P1",
+                "a well majority commits nothing");
+        if (sickness.isMerelySlow()) {
+            checkSlowIsNotStuck();
+        }
+        world.after(POLL_NANOS, this::poll);
+    }
+
+    private void checkLeadership(SimHost<?> host, Status status) {
+        boolean waits = host.isLeader() && status.commitIndex() < status.lastLogIndex();
+        long waitedNanos = observed.get(host.number).commit.update(waits, status.commitIndex());
+        require(
+                !majorityIsWell
+                        || sickness.isMerelySlow()
+                        || waitedNanos <= GIVE_WAY_TIMEOUTS * timeoutNanos + POLL_NANOS,
+                "P1",
+                host.id + " keeps the leadership although only the others could commit");
+    }
+
+    private void checkHealth(SimHost<?> host, Member<?> member) {
+        Observed seen = observed.get(host.number);
+        Status status = member.status();
+        Readiness readiness = member.readiness();
+        long limitNanos = (majorityIsWell ? 5 : 8) * healthUnitNanos + SECOND / 2;
+        long applied = host.monitor().appliedIndex();
+        boolean ready = readiness.isReady();
+
+        boolean hangs =
+                sickness == Sickness.DISK_HUNG
+                        && sick.contains(host.id)
+                        && status.durableIndex() < status.lastLogIndex();
+        require(
+                seen.durable.update(hangs, status.durableIndex()) < limitNanos
+                        || readiness.stage().equals(Optional.of(Readiness.Stage.DISK)),
+                "P2",
+                host.id + " has a hung disk, and says " + readiness);
+        require(
+                seen.applied.update(ready && applied < world.oracle().committed(), applied)
+                        < limitNanos,
+                "P2",
+                host.id + " is ready, and stays behind");
+        require(
+                seen.forwardArrived.update(ready && seen.forwardIsStuck, status.currentTerm())
+                        < limitNanos,
+                "P2",
+                host.id + " is ready, and its proposals do not reach the leader");
+        require(
+                sickness.isMerelySlow()
+                        || seen.readAnswered.update(ready, seen.answeredReads)
+                                < limitNanos + SECOND,
+                "P2",
+                host.id + " is ready, and answers no read");
+        if (seen.read.isDone() && world.now() >= seen.nextReadNanos) {
+            seen.nextReadNanos = world.now() + SECOND / 2;
+            seen.read =
+                    member.read(ReadMode.READ_INDEX)
+                            .thenAccept(outcome ->
+                                    seen.answeredReads +=
+                                            outcome instanceof ReadOutcome.Ready ? 1 : 0);
+        }
+    }
+
+    private void checkSlowIsNotStuck() {
+        boolean equallySlow = sick.size() == world.hosts().size();
+        require(
+                world.leaders() - leadersBefore
+                        <= (sickness == Sickness.LINK_SLOW ? 0 : equallySlow ? 2 : 1),
+                "P3",
+                "the leader changes");
+        for (SimHost<?> host : world.hosts()) {
+            Member<?> member = host.member();
+            if (member != null && member.readiness().cause() == Readiness.Cause.STALLED) {
+                require(false, "P3", host.id + " says " + member.readiness());
+            }
+        }
+    }
+
+    private void checkRecovery() {
+        for (SimHost<?> host : world.hosts()) {
+            Member<?> member = host.member();
+            if (member != null && world.isFaultPhase() && member.readiness().stage().isPresent()) {
+                require(false, "P4", "after its end, " + host.id + " says " + member.readiness());
+            }
+        }
+    }
+
+    void onStep(SimHost<?> host, CoreStep step) {
+        Observed seen = observed.get(host.number);
+        for (Output output : step.outputs()) {
+            if (output instanceof Output.Send(var to, var message)
+                    && message instanceof Message.Forward) {
+                seen.forwardIsStuck |=
+                        world.network()
+                                .isStuck(host.number, world.host(to).number, TrafficClass.APPEND);
+            } else if (output instanceof Output.Changed changed) {
+                seen.forwardIsStuck = false;
+                boolean wins = changed.role() == Standing.LEADER && world.now() < untilNanos;
+                require(
+                        !(wins
+                                && majorityIsWell
+                                && sick.contains(host.id)
+                                && (sickness == Sickness.APPEND_OUT_LOST
+                                        || sickness == Sickness.LARGE_PACKETS_LOST)),
+                        "P1",
+                        host.id + " wins the election that follows its own sickness");
+            }
+        }
+    }
+
+    private void require(boolean holds, String invariant, String violation) {
+        if (!holds) {
+            world.report(invariant, "with %s of %s, %s".formatted(sickness, sick, violation));
+        }
+    }
+}
