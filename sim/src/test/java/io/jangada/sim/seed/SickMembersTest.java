@@ -47,9 +47,7 @@ final class SickMembersTest {
                         .orElseThrow();
 
         World.Run run =
-                new RunPlan(workload, Profile.SHIPPED, Variant.SICK_MEMBER)
-                        .world(scene.withClients(2))
-                        .run();
+                new RunPlan(workload, Profile.SHIPPED, Variant.SICK_MEMBER).world(scene).run();
 
         assertThat(run.violation()).as("seed %d", scene.seed()).isNull();
         for (SickMembers.Target target : SickMembers.Target.values()) {

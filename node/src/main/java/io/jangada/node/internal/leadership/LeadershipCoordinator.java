@@ -8,6 +8,7 @@ import io.jangada.node.internal.progress.ProgressMonitor;
 import io.jangada.node.internal.protocol.ExportStatus;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.raft.Input;
 
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -37,8 +38,10 @@ public final class LeadershipCoordinator {
         runner.step(
                 new ProtocolInput.FitnessReviewed(
                         export, disk.shouldTransfer(), monitor.apply().isStuck()));
-        boolean stalled = disk.shouldStepDown() || monitor.isQuorumSilent();
-        runner.step(new ProtocolInput.LeadershipReviewed(stalled, worthWaiting));
+        runner.step(new ProtocolInput.LeadershipReviewed(disk.shouldStepDown(), worthWaiting));
+        if (monitor.isQuorumSilent()) {
+            runner.step(new ProtocolInput.Core(new Input.QuorumSilent()));
+        }
         ProtocolInput.CommitStalled wait = monitor.commitWait();
         if (wait != null) {
             runner.step(wait);

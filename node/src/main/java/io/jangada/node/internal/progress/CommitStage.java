@@ -8,7 +8,7 @@ import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
-/** Watches a leader's commit index. */
+/** Watches a leader's commit index. Its followers learn of a stall from its reports. */
 final class CommitStage {
     private final StallLimits limits;
     private long commitIndex;
@@ -20,12 +20,20 @@ final class CommitStage {
     private long waitingNanos;
     private long hopelessNanos;
 
+    /** On a follower, for how long the leader has been stalled at least; 0 if it is not. */
+    private long leaderStalledNanos;
+
     CommitStage(StallLimits limits) {
         this.limits = limits;
     }
 
+    void onLeaderReport(boolean stalled) {
+        leaderStalledNanos = stalled ? Math.max(leaderStalledNanos, limits.provenNanos()) : 0;
+    }
+
     /** Called at every tick. */
     void update(long elapsedNanos, Protocol protocol) {
+        leaderStalledNanos += leaderStalledNanos > 0 ? elapsedNanos : 0;
         Status status = protocol.core().status();
         boolean hasWork =
                 status.role() == Standing.LEADER && status.commitIndex() < status.lastLogIndex();
@@ -53,6 +61,12 @@ final class CommitStage {
     }
 
     @Nullable Stall stall() {
+        if (leaderStalledNanos > 0) {
+            return new Stall(
+                    Readiness.Stage.REPLICATION,
+                    leaderStalledNanos,
+                    "too few members store the leader's entries, so it has committed nothing");
+        }
         return hopelessNanos < limits.provenNanos()
                 ? null
                 : new Stall(

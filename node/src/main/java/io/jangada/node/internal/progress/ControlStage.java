@@ -25,13 +25,17 @@ final class ControlStage {
     /** On a leader, when each follower last answered a heartbeat. */
     private final TreeMap<ServerId, Long> answeredAtNanos = new TreeMap<>();
 
-    /** On a follower, when the last small message came from the leader. */
-    private long receivedAtNanos;
+    /**
+     * For how long this member has followed a leader without a small message from it. Between rare
+     * entries it loses and finds that leader, so a change of leader does not restart the count.
+     */
+    private long silentNanos;
 
     /** On a follower, whether the leader's last report said that no response reaches it. */
     private boolean unheard;
 
     private long unheardNanos;
+    private boolean follows;
 
     ControlStage(StallLimits limits, long electionTimeoutNanos) {
         this.limits = limits;
@@ -40,7 +44,7 @@ final class ControlStage {
 
     void onLeaderChanged() {
         nowNanos = 0;
-        receivedAtNanos = 0;
+
         unheard = false;
         answeredAtNanos.clear();
     }
@@ -50,7 +54,7 @@ final class ControlStage {
     }
 
     void onMessageFromLeader() {
-        receivedAtNanos = nowNanos;
+        silentNanos = 0;
     }
 
     void onLeaderReport(boolean heard) {
@@ -64,7 +68,8 @@ final class ControlStage {
      */
     void update(long elapsedNanos, boolean responds) {
         nowNanos += elapsedNanos;
-        receivedAtNanos = responds ? receivedAtNanos : nowNanos;
+        silentNanos += responds ? elapsedNanos : 0;
+        follows = responds;
         unheardNanos = responds && unheard ? unheardNanos + elapsedNanos : 0;
     }
 
@@ -87,11 +92,11 @@ final class ControlStage {
                     unheardNanos,
                     "the leader's messages arrive, but it has received no response");
         }
-        return nowNanos - receivedAtNanos < limits.provenNanos()
+        return !follows || silentNanos < limits.provenNanos()
                 ? null
                 : new Stall(
                         Readiness.Stage.REPLICATION,
-                        nowNanos - receivedAtNanos,
+                        silentNanos,
                         "the leader's entries arrive, but none of its heartbeats has");
     }
 }

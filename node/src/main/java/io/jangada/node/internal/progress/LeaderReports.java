@@ -17,13 +17,15 @@ import java.util.TreeMap;
 final class LeaderReports {
     private final MemberContext<?> member;
     private final Protocol protocol;
+    private final CommitStage commit;
 
     /** The time since the last report to each follower. */
     private final TreeMap<ServerId, Long> ageNanos = new TreeMap<>();
 
     private final TreeMap<ServerId, Long> probes = new TreeMap<>();
 
-    LeaderReports(MemberContext<?> member, Protocol protocol) {
+    LeaderReports(MemberContext<?> member, Protocol protocol, CommitStage commit) {
+        this.commit = commit;
         this.member = member;
         this.protocol = protocol;
     }
@@ -65,7 +67,8 @@ final class LeaderReports {
                             status.commitIndex(),
                             arrivals,
                             peer.heard(),
-                            protocol.needsSnapshot(peer));
+                            protocol.needsSnapshot(peer),
+                            commit.stall() != null);
             member.sender().send(to, new PeerMessage.Progress(report));
             ageNanos.put(to, 0L);
         }

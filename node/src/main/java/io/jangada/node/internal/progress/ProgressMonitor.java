@@ -82,7 +82,7 @@ public final class ProgressMonitor {
         this.forward = new ForwardStage(limits, timeoutNanos);
         this.control = new ControlStage(limits, timeoutNanos);
         this.lag = new LagDetector(timeoutNanos);
-        this.leaderReports = new LeaderReports(member, protocol);
+        this.leaderReports = new LeaderReports(member, protocol, commit);
         this.lastTickNanos = now;
     }
 
@@ -132,7 +132,8 @@ public final class ProgressMonitor {
                         || member.snapshotWorker().downloadProgress().totalBytes() > 0
                         || protocol.isRepairing();
         long chunks = followed == null ? 0 : member.transport().receivedChunks(followed);
-        receive.update(elapsedNanos, status, leaderCommit, chunks, storing);
+        receive.update(
+                elapsedNanos, status, followed != null && lacksEntries(status), chunks, storing);
         boolean forwarding = followed != null && member.proposals().pending() > 0;
         if (forward.update(elapsedNanos, isLeader, forwarding, member.proposals().appliedSequence())
                 && followed != null) {
@@ -141,6 +142,12 @@ public final class ProgressMonitor {
             var probe = new Probe(protocol.core().durableTerm(), bytes);
             member.sender().send(followed, new PeerMessage.Progress(probe));
         }
+    }
+
+    /** Each leader begins its term with an entry. */
+    private boolean lacksEntries(Status status) {
+        return leaderCommit > status.commitIndex()
+                || protocol.core().term(status.lastLogIndex()) < status.currentTerm();
     }
 
     private void publish(Status status) {
@@ -175,6 +182,7 @@ public final class ProgressMonitor {
         if (from.equals(status.leader()) && report.term() == status.currentTerm()) {
             leaderCommit = report.commitIndex();
             needsSnapshot = report.needsSnapshot();
+            commit.onLeaderReport(report.stalled());
             if (needsSnapshot) {
                 lag.observeLeaderCommit(leaderCommit);
             }
@@ -207,6 +215,7 @@ public final class ProgressMonitor {
         needsSnapshot = false;
         forward.onLeaderChanged();
         control.onLeaderChanged();
+        commit.onLeaderReport(false);
         leaderReports.onLeaderChanged();
     }
 
@@ -247,6 +256,9 @@ public final class ProgressMonitor {
     public Activity activity() {
         if (disk.isStalled()) {
             return Activity.UNABLE;
+        }
+        if (disk.isSlow()) {
+            return Activity.SLOW;
         }
         return receive.isIdle() ? Activity.IDLE : Activity.WORKING;
     }

@@ -2,9 +2,12 @@ package io.jangada.node.internal.progress;
 
 import io.jangada.node.Readiness;
 import io.jangada.node.Transport;
+import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
 
 /**
  * Watches the entries that come from the leader. Heartbeats use another connection, and never name
@@ -15,13 +18,16 @@ final class ReceiveStage {
     private final long timeoutNanos;
     private long lastLogIndex;
     private long commitIndex;
+    private @Nullable ServerId leader;
     private long receivedChunks;
 
     /** For how long nothing has arrived, and the member has had nothing to store. */
     private long idleNanos;
 
-    /** For how much of that time the member has known that it lacks committed entries. */
+    /** For how long it has lacked entries and nothing has arrived, under any number of leaders. */
     private long starvedNanos;
+
+    private boolean starving;
 
     ReceiveStage(StallLimits limits, long electionTimeoutNanos) {
         this.limits = limits;
@@ -31,21 +37,27 @@ final class ReceiveStage {
     /**
      * Called at every tick.
      *
-     * @param leaderCommit the commit index that the current leader has reported, or 0
+     * @param lacksEntries whether the member knows of entries that its leader has to send
      * @param chunks see {@link Transport#receivedChunks}
      * @param storing whether the member has anything to write, download or repair
      */
-    void update(long elapsedNanos, Status status, long leaderCommit, long chunks, boolean storing) {
-        boolean idle =
-                !storing
-                        && status.lastLogIndex() == lastLogIndex
-                        && status.commitIndex() == commitIndex
-                        && chunks == receivedChunks;
+    void update(
+            long elapsedNanos, Status status, boolean lacksEntries, long chunks, boolean storing) {
+        boolean arrived =
+                status.lastLogIndex() != lastLogIndex
+                        || status.commitIndex() != commitIndex
+                        || (chunks != receivedChunks && Objects.equals(status.leader(), leader));
         lastLogIndex = status.lastLogIndex();
         commitIndex = status.commitIndex();
+        leader = status.leader();
         receivedChunks = chunks;
-        idleNanos = idle ? idleNanos + elapsedNanos : 0;
-        starvedNanos = idle && leaderCommit > commitIndex ? starvedNanos + elapsedNanos : 0;
+        idleNanos = arrived || storing ? 0 : idleNanos + elapsedNanos;
+        starving = lacksEntries && !storing;
+        if (arrived || (leader != null && !lacksEntries)) {
+            starvedNanos = 0;
+        } else if (starving) {
+            starvedNanos += elapsedNanos;
+        }
     }
 
     boolean isIdle() {
@@ -53,12 +65,11 @@ final class ReceiveStage {
     }
 
     @Nullable Stall stall() {
-        return starvedNanos < limits.provenNanos()
-                ? null
-                : new Stall(
+        return starving && starvedNanos >= limits.provenNanos()
+                ? new Stall(
                         Readiness.Stage.REPLICATION,
                         starvedNanos,
-                        "the leader sends heartbeats, but none of its committed entries has"
-                                + " arrived");
+                        "the leader sends heartbeats, but none of its entries has arrived")
+                : null;
     }
 }

@@ -181,6 +181,11 @@ final class FollowerReports {
         return follower(peer).behind;
     }
 
+    /** Whether this member's disk is slow, and that of {@code peer} is no better. */
+    boolean isEquallySlow(ServerId peer) {
+        return state.facts.diskSlow() && activity(peer) == Activity.SLOW;
+    }
+
     boolean isOlderRelease(ServerId peer) {
         return isUnsupported(peer)
                 || (appliedIndex(peer) >= 0 && activity(peer) == Activity.UNKNOWN);

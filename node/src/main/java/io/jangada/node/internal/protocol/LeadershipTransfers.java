@@ -108,6 +108,11 @@ final class LeadershipTransfers {
     /** A candidate keeps those after it waiting for at most a heartbeat interval. */
     private @Nullable ServerId chooseTarget(boolean early) {
         for (ServerId candidate : candidates) {
+            if (motive != Motive.REQUESTED
+                    && !state.facts.diskFull()
+                    && reports.isEquallySlow(candidate)) {
+                continue;
+            }
             if (reports.hasPassed(candidate, barrier)) {
                 return candidate;
             }

@@ -265,10 +265,16 @@ public final class Protocol {
         }
         boolean blocked = state.isBlocked() && state.isLeader() && !review.worthWaiting();
         if (state.timers.checkLasted(RuleTimer.BLOCKED_LEADERSHIP, blocked, search.giveUpNanos())
-                || review.stalled()) {
+                || (review.diskStalled() && wouldOthersWriteFaster())) {
             state.step(new Input.QuorumSilent()); // The core steps down as if it had no quorum.
         }
         promotions.update();
+    }
+
+    /** With slow disks an election takes several timeouts, so only a hung one is worth that. */
+    private boolean wouldOthersWriteFaster() {
+        return state.facts.stalled()
+                || raft.members().voters().stream().noneMatch(state.reports::isEquallySlow);
     }
 
     /**

@@ -73,10 +73,10 @@ public sealed interface ProtocolInput {
     /**
      * Lets a leader step down that cannot work.
      *
-     * @param stalled whether a write, or a round of heartbeats, has taken too long to keep leading
+     * @param diskStalled whether a write has taken too long to keep leading
      * @param worthWaiting whether a repair is on its way, or no other member could lead
      */
-    record LeadershipReviewed(boolean stalled, boolean worthWaiting) implements ProtocolInput {}
+    record LeadershipReviewed(boolean diskStalled, boolean worthWaiting) implements ProtocolInput {}
 
     /**
      * Polls the followers, and lets a leader look for a successor.

@@ -97,7 +97,7 @@ final class StalledCommitRule {
                 .filter(peer -> peer.heard() && peer.matchIndex() < index)
                 .filter(peer -> state.raft.members().isVoter(peer.peer()))
                 .map(this::activityOf)
-                .anyMatch(activity -> activity == Activity.WORKING || activity == Activity.UNKNOWN);
+                .anyMatch(activity -> activity != Activity.IDLE && activity != Activity.UNABLE);
     }
 
     void transcribe(StateCodec codec) {

@@ -32,11 +32,16 @@ final class ProgressCodec {
     /** Without the activity, which follows as one more byte. */
     private static final int REPORT_BYTES = 10;
 
-    private static final int LEADER_REPORT_BYTES = 11;
+    private static final int LEADER_REPORT_BYTES = 12;
 
     /** By their codes on the wire. */
     private static final List<Activity> ACTIVITIES =
-            List.of(Activity.UNKNOWN, Activity.WORKING, Activity.IDLE, Activity.UNABLE);
+            List.of(
+                    Activity.UNKNOWN,
+                    Activity.WORKING,
+                    Activity.IDLE,
+                    Activity.UNABLE,
+                    Activity.SLOW);
 
     private ProgressCodec() {}
 
@@ -62,19 +67,18 @@ final class ProgressCodec {
                         chunk(report.term(), report.sequence(), Sizes.of(body.length)),
                         body);
             }
-            case LeaderReport(
-                            long term,
-                            long commitIndex,
-                            long arrivals,
-                            boolean heard,
-                            boolean needsSnapshot) -> {
+            case LeaderReport report -> {
                 byte[] body = new byte[LEADER_REPORT_BYTES];
                 ByteBuffer.wrap(body)
                         .put(LEADER_REPORT)
-                        .putLong(arrivals)
-                        .put(flag(heard))
-                        .put(flag(needsSnapshot));
-                yield frame(group, chunk(term, commitIndex, Sizes.of(body.length)), body);
+                        .putLong(report.arrivals())
+                        .put(flag(report.heard()))
+                        .put(flag(report.needsSnapshot()))
+                        .put(flag(report.stalled()));
+                yield frame(
+                        group,
+                        chunk(report.term(), report.commitIndex(), Sizes.of(body.length)),
+                        body);
             }
             case Probe(long term, int bytes) ->
                     frame(group, new Message.Forward(term, Sizes.of(bytes)), new byte[bytes]);
@@ -125,6 +129,7 @@ final class ProgressCodec {
                     chunk.lastIncludedTerm(),
                     chunk.offset(),
                     body.getLong(),
+                    body.get() != 0,
                     body.get() != 0,
                     body.get() != 0);
         }

@@ -14,7 +14,9 @@ public sealed interface ProgressMessage {
         /** It could store entries, and none arrive. */
         IDLE,
         /** It cannot store entries, for example because its disk hangs or is full. */
-        UNABLE
+        UNABLE,
+        /** A write has lately taken half an election timeout. */
+        SLOW
     }
 
     /** The sequence rises within a term, and the response repeats it. */
@@ -39,9 +41,15 @@ public sealed interface ProgressMessage {
      *     leader receives from this follower
      * @param heard whether this follower has responded within an election timeout
      * @param needsSnapshot whether the leader has compacted the entries that this follower lacks
+     * @param stalled whether the leader cannot commit
      */
     record LeaderReport(
-            long term, long commitIndex, long arrivals, boolean heard, boolean needsSnapshot)
+            long term,
+            long commitIndex,
+            long arrivals,
+            boolean heard,
+            boolean needsSnapshot,
+            boolean stalled)
             implements ProgressMessage {}
 
     /**

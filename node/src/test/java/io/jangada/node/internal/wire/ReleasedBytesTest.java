@@ -123,10 +123,11 @@ class ReleasedBytesTest {
                         payload("20" + longs(9) + "0002")),
                 TrafficClass.CONTROL);
         assertFrame(
-                new PeerMessage.Progress(new ProgressMessage.LeaderReport(5, 7, 9, true, false)),
+                new PeerMessage.Progress(
+                        new ProgressMessage.LeaderReport(5, 7, 9, true, false, true)),
                 frame(
-                        new Message.SnapshotChunk(5, 0, 5, 7, Sizes.of(11)),
-                        payload("23" + longs(9) + "0100")),
+                        new Message.SnapshotChunk(5, 0, 5, 7, Sizes.of(12)),
+                        payload("23" + longs(9) + "010001")),
                 TrafficClass.CONTROL);
         assertFrame(
                 new PeerMessage.Progress(new ProgressMessage.Probe(5, 16)),

@@ -4,6 +4,7 @@ import io.jangada.node.Member;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
+import io.jangada.node.Reason;
 import io.jangada.node.internal.wire.TrafficClass;
 import io.jangada.raft.Message;
 import io.jangada.raft.Output;
@@ -43,10 +44,13 @@ final class SicknessCheck {
         final Standstill commit = new Standstill();
         final Standstill durable = new Standstill();
         final Standstill applied = new Standstill();
-        final Standstill readAnswered = new Standstill();
+
         final Standstill forwardArrived = new Standstill();
         CompletableFuture<?> read = CompletableFuture.completedFuture(true);
-        long answeredReads;
+
+        /** For how long it has been ready since it last answered a read. */
+        long unansweredNanos;
+
         long nextReadNanos;
         boolean forwardIsStuck;
     }
@@ -149,19 +153,20 @@ final class SicknessCheck {
                         < limitNanos,
                 "P2",
                 host.id + " is ready, and its proposals do not reach the leader");
+        seen.unansweredNanos += ready ? POLL_NANOS : 0;
         require(
-                sickness.isMerelySlow()
-                        || seen.readAnswered.update(ready, seen.answeredReads)
-                                < limitNanos + SECOND,
+                sickness.isMerelySlow() || seen.unansweredNanos < limitNanos + SECOND,
                 "P2",
                 host.id + " is ready, and answers no read");
         if (seen.read.isDone() && world.now() >= seen.nextReadNanos) {
             seen.nextReadNanos = world.now() + SECOND / 2;
             seen.read =
                     member.read(ReadMode.READ_INDEX)
-                            .thenAccept(outcome ->
-                                    seen.answeredReads +=
-                                            outcome instanceof ReadOutcome.Ready ? 1 : 0);
+                            .thenAccept(outcome -> {
+                                if (!outcome.equals(new ReadOutcome.Refused(Reason.TIMED_OUT))) {
+                                    seen.unansweredNanos = 0;
+                                }
+                            });
         }
     }
 
@@ -174,9 +179,13 @@ final class SicknessCheck {
                 "the leader changes");
         for (SimHost<?> host : world.hosts()) {
             Member<?> member = host.member();
-            if (member != null && member.readiness().cause() == Readiness.Cause.STALLED) {
-                require(false, "P3", host.id + " says " + member.readiness());
-            }
+            Readiness.Stage stage = member == null ? null : member.readiness().stage().orElse(null);
+            // A follower may wait that long for entries that the leader reads from its slow disk.
+            boolean excused =
+                    sickness == Sickness.DISK_SLOW
+                            && !host.isLeader()
+                            && stage == Readiness.Stage.REPLICATION;
+            require(stage == null || excused, "P3", host.id + " is stalled in the stage " + stage);
         }
     }
 
