@@ -343,6 +343,26 @@ public final class RaftNode<R> implements AutoCloseable {
         return gate.submit(() -> member.transfers().transfer(target));
     }
 
+    /** Like {@link #canStop(long)}, for this member. */
+    public CompletableFuture<StopVerdict> canStop() {
+        return canStop(id());
+    }
+
+    /**
+     * Finds out whether the other voters could still commit if member {@code id} stopped. Each
+     * voter writes an entry of 16 KiB that no state machine sees, and a quorum without that member
+     * must fsync and apply it, be ready, and reach each other. This member need not be ready
+     * itself.
+     *
+     * <p>It completes within four election timeouts and half a second, and fails only if this
+     * member has stopped. Calls share at most two checks a second. The verdict reserves nothing, so
+     * stop one member at a time.
+     */
+    public CompletableFuture<StopVerdict> canStop(long id) {
+        ServerId subject = memberId(id);
+        return gate.submit(() -> member.stopCheck().check(subject).thenApply(StopVerdict::new));
+    }
+
     /**
      * Writes a snapshot to this member's directory now and compacts its log, within the {@linkplain
      * RaftNodeBuilder#stateMachineTimeout state machine timeout}. It completes with the last index

@@ -11,6 +11,7 @@ import io.jangada.node.FollowerStatus;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -58,7 +59,8 @@ final class AdminReports {
                         status.refusedMembers().stream()
                                 .map(String::valueOf)
                                 .collect(Collectors.joining(",")))
-                .with("state", state(status));
+                .with("state", state(status))
+                .with("stalledStage", stalledStage(status));
     }
 
     static List<AdminRow> members(RaftNode<?> node, Membership members) {
@@ -84,6 +86,13 @@ final class AdminReports {
 
     private static String leader(RaftStatus status) {
         return status.leader().isPresent() ? Long.toString(status.leader().getAsLong()) : "";
+    }
+
+    private static String stalledStage(RaftStatus status) {
+        return status.readiness()
+                .stage()
+                .map(stage -> stage.toString().toLowerCase(Locale.ROOT))
+                .orElse("");
     }
 
     private static String state(RaftStatus status) {

@@ -5,11 +5,13 @@ import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftHost;
 import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.StopVerdict;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.client.ServedGroups;
 import io.jangada.embedded.internal.remote.AdminRequest;
 import io.jangada.embedded.internal.remote.AdminRow;
+import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.raft.Bytes;
 import io.jangada.tls.Names;
 import io.jangada.transport.PeerTls;
@@ -138,6 +140,18 @@ record AdminService(ServedGroups served, @Nullable PeerTls tls, Set<String> admi
             case VERIFY -> {
                 DirectoryReport report = host().verifyGroup(request.group()).get();
                 yield List.of(AdminRow.ofVerification(report.isSound(), report));
+            }
+            case CAN_STOP -> {
+                if (served.groups().host() != null
+                        && request.group() == ClientRequest.NO_GROUP
+                        && request.arguments().isEmpty()) {
+                    yield List.of(HostStopCheck.run(served.groups()));
+                }
+                RaftNode<?> node = member(request);
+                StopVerdict verdict =
+                        node.canStop(request.arguments().isEmpty() ? node.id() : request.member())
+                                .get();
+                yield List.of(AdminRow.ofStopCheck(verdict.isAllowed(), verdict));
             }
             case DRAIN -> {
                 host().drain().get();

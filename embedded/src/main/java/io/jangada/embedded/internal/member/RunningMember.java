@@ -7,6 +7,8 @@ import io.jangada.embedded.internal.ClientPortRequest;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.embedded.internal.membership.MembershipChange;
+import io.jangada.embedded.internal.stopcheck.Progress;
+import io.jangada.embedded.internal.stopcheck.StopCheck;
 import io.jangada.node.Config;
 import io.jangada.node.Node;
 import io.jangada.node.StateMachine;
@@ -46,6 +48,7 @@ public final class RunningMember<R> {
     private final long electionTimeoutNanos;
     private final MembershipRequests changer;
     private final TransferForwarder transfers;
+    private final StopCheck stopCheck;
     private final BackupSource backups;
     private final ClientRequests<R> clientRequests;
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -85,7 +88,10 @@ public final class RunningMember<R> {
         this.electionTimeoutNanos = config.core().electionTimeoutMin();
         this.changer = new MembershipRequests(node, host, events, gate, electionTimeoutNanos);
         this.transfers = new TransferForwarder(node, transport, gate, requestTimeout);
-        transport.setRequestHandler(ClientPortRequest.answering(settings.clientPort(), transfers));
+        this.stopCheck = new StopCheck(node, host, node::readiness, Progress.Source.NONE);
+        transport.setRequestHandler(
+                stopCheck.answerBefore(
+                        ClientPortRequest.answering(settings.clientPort(), transfers)));
         this.clientRequests = new ClientRequests<>(node, machine, settings.queries());
         this.backups = new BackupSource(node, gate, settings, clusterId);
         settings.listeners().forEach(events::addListener);
@@ -140,6 +146,10 @@ public final class RunningMember<R> {
 
     public TransferForwarder transfers() {
         return transfers;
+    }
+
+    public StopCheck stopCheck() {
+        return stopCheck;
     }
 
     public BackupSource backups() {

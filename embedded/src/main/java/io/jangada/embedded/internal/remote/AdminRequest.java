@@ -35,7 +35,8 @@ public record AdminRequest(Kind kind, String cluster, long group, List<String> a
         MOVE,
         ADD_REPLICA,
         DRAIN,
-        VERIFY;
+        VERIFY,
+        CAN_STOP;
 
         public boolean onlyReports() {
             return this == GROUPS || this == STATUS || this == MEMBERS;

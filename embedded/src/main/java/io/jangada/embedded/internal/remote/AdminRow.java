@@ -20,6 +20,10 @@ public final class AdminRow {
         return new AdminRow().with("sound", sound).with("report", report);
     }
 
+    public static AdminRow ofStopCheck(boolean allowed, Object report) {
+        return new AdminRow().with("canStop", allowed).with("report", report);
+    }
+
     public AdminRow with(String column, Object value) {
         cells.put(column, value.toString().replaceAll("[\\p{Cc}&&[^\\n]]", " "));
         return this;
