@@ -410,3 +410,19 @@ tests:
             exp_annotations:
               summary: The continuous backup of jangada is overdue for verification.
               runbook: docs/continuous-backup.md#when-a-file-is-damaged
+
+  - interval: 30s
+    input_series:
+      - series: jangada_stalled{job="jangada", instance="a", stage="disk"}
+        values: 0x10 1x20
+      - series: jangada_stalled{job="jangada", instance="b", stage="apply"}
+        values: 0x13 1 0x20
+    alert_rule_test:
+      - {alertname: JangadaMemberStalled, eval_time: 6m, exp_alerts: []}
+      - alertname: JangadaMemberStalled
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada, instance: a, stage: disk}
+            exp_annotations:
+              summary: Member a makes no progress in the stage disk. Stop no other member.
+              runbook: docs/monitoring.md#a-stalled-member

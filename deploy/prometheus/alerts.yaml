@@ -50,6 +50,16 @@ groups:
           summary: Member {{ $labels.instance }} knows no leader, although other members do.
           runbook: docs/recovery.md#failure-modes
 
+      - alert: JangadaMemberStalled
+        # A stage that stalls again and again is not seen by every scrape.
+        expr: avg_over_time(jangada_stalled{job=~".*jangada.*"}[2m]) >= 0.5
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Member {{ $labels.instance }} makes no progress in the stage {{ $labels.stage }}. Stop no other member.
+          runbook: docs/monitoring.md#a-stalled-member
+
       - alert: JangadaPeerUnreachable
         expr: min by (job, Remote) (etcd_network_active_peers{job=~".*jangada.*"}) == 0
         for: 5m

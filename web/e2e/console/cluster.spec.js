@@ -59,6 +59,19 @@ test('a member with damaged entries shows it in its health', async ({ page }) =>
   await page.unrouteAll({ behavior: 'ignoreErrors' });
 });
 
+test('a stalled member shows its stage', async ({ page }) => {
+  const [, follower] = await roles();
+  await page.route('**/api/state', async (route) => {
+    const state = await (await route.fetch()).json();
+    state.members.find((member) => member.id === state.self).report.notReady = { cause: 'STALLED', reason: 'an fsync hangs', stage: 'disk' };
+    await route.fulfill({ json: state });
+  });
+  await open(page, follower);
+
+  await expect(memberRow(page, follower.name)).toContainText('Stalled: disk');
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
+});
+
 test('shows the memory account by kind', async ({ page }) => {
   const [leader] = await roles();
   await open(page, leader);

@@ -27,6 +27,7 @@ import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
+import io.jangada.api.internal.StatusStopCheck;
 import io.jangada.api.jangadapb.ActivityGrpc;
 import io.jangada.api.jangadapb.AdminGrpc;
 import io.jangada.api.jangadapb.KeysGrpc;
@@ -177,16 +178,28 @@ public final class AsyncClient {
      * @throws IllegalArgumentException if it is not an endpoint of this client
      */
     public CompletableFuture<MemberStatus> status(String endpoint) {
-        return status(endpoint, ProtoMapper::fromProto);
+        return status(endpoint, StatusRequest.getDefaultInstance(), ProtoMapper::fromProto);
     }
 
     /** Like {@link #status}, and also returns the member's release and the cluster version. */
     public CompletableFuture<VersionedStatus> versionedStatus(String endpoint) {
-        return status(endpoint, ProtoMapper::versionedStatus);
+        return status(endpoint, StatusRequest.getDefaultInstance(), ProtoMapper::versionedStatus);
     }
 
-    private <T> CompletableFuture<T> status(String endpoint, Function<StatusResponse, T> mapper) {
-        var request = StatusRequest.getDefaultInstance();
+    /**
+     * Asks one member whether the other voters could still commit if the member {@code memberId}
+     * stopped. They show that with a new entry that changes no revision, which takes up to four
+     * election timeouts and half a second. etcd and Jangada 0.6.0 or older never allow the stop.
+     *
+     * @param endpoint spelled exactly as it was given to the builder
+     * @throws IllegalArgumentException if it is not an endpoint of this client
+     */
+    public CompletableFuture<StopAnswer> canStop(String endpoint, long memberId) {
+        return status(endpoint, StatusStopCheck.request(memberId), ProtoMapper::stopAnswer);
+    }
+
+    private <T> CompletableFuture<T> status(
+            String endpoint, StatusRequest request, Function<StatusResponse, T> mapper) {
         return client.pinnedTo(endpoint)
                 .async()
                 .call(idempotent(MaintenanceGrpc.getStatusMethod()), request, mapper);

@@ -20,6 +20,7 @@ import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.api.etcdserverpb.WatchProgressRequest;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.api.internal.StatusStopCheck;
 import io.jangada.api.internal.StatusVersions;
 import io.jangada.api.jangadapb.MemberReadmitResponse;
 
@@ -95,6 +96,16 @@ final class ProtoMapper {
                 response.hasDowngradeInfo(),
                 response.getDowngradeInfo().getEnabled(),
                 response.getDowngradeInfo().getTargetVersion());
+    }
+
+    static StopAnswer stopAnswer(StatusResponse response) {
+        return StatusStopCheck.of(response)
+                .map(check -> new StopAnswer(check.allowed(), check.explanation()))
+                .orElse(
+                        new StopAnswer(
+                                false,
+                                "this endpoint cannot check it; ask a member of Jangada 0.7.0 or"
+                                        + " later"));
     }
 
     static VersionedStatus versionedStatus(StatusResponse response) {

@@ -3,6 +3,7 @@ package io.jangada.micrometer;
 import static io.micrometer.core.instrument.binder.BaseUnits.BYTES;
 
 import io.jangada.node.Node;
+import io.jangada.node.Readiness;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -14,6 +15,7 @@ import io.micrometer.core.instrument.Tags;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -32,6 +34,7 @@ record MemberMeters(Node<?> member, MeterRegistry registry, Tags tags, Consumer<
 
     void register() {
         registerLeadership();
+        registerStalls();
         registerLog();
         registerQueues();
         registerSnapshots();
@@ -58,6 +61,17 @@ record MemberMeters(Node<?> member, MeterRegistry registry, Tags tags, Consumer<
                 "jangada.leader.changes",
                 "Changes of the leader that the member has seen",
                 node -> node.stats().leaderChanges());
+    }
+
+    private void registerStalls() {
+        for (Readiness.Stage stage : Readiness.Stage.ALL) {
+            Tags withStage = tags.and("stage", stage.toString().toLowerCase(Locale.ROOT));
+            new MemberMeters(member, registry, withStage, registered)
+                    .flag(
+                            "jangada.stalled",
+                            "1 while the member is not ready because the stage makes no progress",
+                            node -> node.readiness().stage().equals(Optional.of(stage)));
+        }
     }
 
     private void registerLog() {

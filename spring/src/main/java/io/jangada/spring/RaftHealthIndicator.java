@@ -7,6 +7,8 @@ import io.jangada.node.Readiness;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
+import java.util.Locale;
+
 /** Reports the member's readiness. It sends no message, and never blocks. */
 final class RaftHealthIndicator implements HealthIndicator {
     private final RaftNode<?> node;
@@ -28,14 +30,20 @@ final class RaftHealthIndicator implements HealthIndicator {
         return health.build();
     }
 
-    private static Health.Builder healthOf(Readiness readiness) {
+    static Health.Builder healthOf(Readiness readiness) {
         if (readiness.isReady()) {
             return Health.up();
         }
         boolean needsOperator =
                 readiness.cause().equals(Readiness.Cause.STOPPED)
                         || readiness.cause().equals(Readiness.Cause.REFUSED);
-        return (needsOperator ? Health.down() : Health.outOfService())
-                .withDetail("reason", readiness.reason());
+        Health.Builder health =
+                (needsOperator ? Health.down() : Health.outOfService())
+                        .withDetail("reason", readiness.reason());
+        readiness
+                .stage()
+                .ifPresent(stage ->
+                        health.withDetail("stage", stage.toString().toLowerCase(Locale.ROOT)));
+        return health;
     }
 }

@@ -11,6 +11,7 @@ import io.jangada.client.cli.args.CompatibilityFlags;
 import io.jangada.client.cli.args.GlobalFlags;
 import io.jangada.client.cli.args.PicocliModel;
 import io.jangada.client.cli.command.AuthCommands;
+import io.jangada.client.cli.command.CanStopCommand;
 import io.jangada.client.cli.command.CheckCommands;
 import io.jangada.client.cli.command.EndpointCommands;
 import io.jangada.client.cli.command.InteractiveWatchCommand;
@@ -157,8 +158,9 @@ public final class CommandRunner {
             case "lease" -> new LeaseCommands(flags, printer, console).run(command, client());
             case "auth", "user", "role" ->
                     new AuthCommands(flags, printer, console).run(group, command, client());
-            case "member" ->
-                    new MemberCommands(flags, printer, settings.endpoints()).run(command, client());
+            case "member" -> {
+                return runMemberCommand() ? EXIT_SUCCESS : EXIT_FAILURE;
+            }
             case "make-mirror" ->
                     new MirrorCommand(flags, settings, console, MirrorCommand.REPORT_INTERVAL)
                             .run(client());
@@ -190,6 +192,22 @@ public final class CommandRunner {
             default -> throw new IllegalStateException("no handler for command " + group);
         }
         return EXIT_SUCCESS;
+    }
+
+    /** Returns false if the answer to {@code can-stop} is no. */
+    private boolean runMemberCommand() {
+        MemberCommands commands = new MemberCommands(flags, printer, settings.endpoints());
+        if (!command.equals("can-stop")) {
+            commands.run(command, client());
+            return true;
+        }
+        long id = commands.parseMemberId();
+        if (!settings.format().equals("simple")) {
+            throw new CommandException(settings.format() + " not supported as output format");
+        }
+        Client patient =
+                client().withTimeout(settings.commandTimeout().plus(CanStopCommand.CHECK_TIME));
+        return new CanStopCommand(patient, settings.endpoints(), console).run(id);
     }
 
     private void watch(Client client) throws InterruptedException {

@@ -64,7 +64,7 @@ final class RouteTable {
 
     @SuppressWarnings("NullAway") // The handlers are never called, so they need no member.
     private static Set<String> pages() {
-        Set<String> paths = new TreeSet<>(new HealthEndpoints(null, null).routes().keySet());
+        Set<String> paths = new TreeSet<>(new HealthEndpoints(null, null, null).routes().keySet());
         paths.add(ConsoleRoutes.PATH);
         return paths;
     }

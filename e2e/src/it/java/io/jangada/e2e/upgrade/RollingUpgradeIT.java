@@ -158,6 +158,9 @@ final class RollingUpgradeIT {
         assertThat(status(1).jangadaVersion())
                 .isEqualTo(previous == V0_4_0 ? "" : previous.version());
         moveLeaderTo(1);
+        if (previous != V0_4_0) { // Such a leader reports nothing.
+            awaitStopAllowed(0);
+        }
         workload.sendOtherCommands(0);
         workload.assertSameHashes();
 
@@ -168,8 +171,17 @@ final class RollingUpgradeIT {
         startPrevious(previous, 2);
         assertThat(metric(2, "jangada_snapshots_restored_total")).isPositive();
         moveLeaderTo(0);
+        awaitStopAllowed(1);
         workload.sendOtherCommands(2);
         workload.assertSameHashes();
+    }
+
+    /** Asks m0, which needs the members of the previous release for its proof. */
+    private void awaitStopAllowed(int member) {
+        long id = id(member);
+        Await.sparingly(
+                "m" + member + " can be stopped",
+                () -> client.async().canStop(cluster.endpoint(0), id).join().isAllowed());
     }
 
     /** The old members hold the version, until the last one is replaced by one with the flag. */

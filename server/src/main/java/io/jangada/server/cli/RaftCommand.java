@@ -56,6 +56,23 @@ public final class RaftCommand {
         endpoint.run(Kind.STATUS);
     }
 
+    @Command(
+            name = "can-stop",
+            description = {
+                "Exits with 0 only if the other voters show that they can commit without a member.",
+                "At a RaftHost without --group, it checks all groups of that host."
+            })
+    int canStop(
+            @Mixin RaftEndpoint endpoint,
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "ID",
+                            description = "The member to stop (default: the called one).")
+                    @Nullable Long id)
+            throws StartupException {
+        return endpoint.runCheck(Kind.CAN_STOP, "canStop", Stream.ofNullable(id).toArray()) ? 0 : 1;
+    }
+
     @Command(name = "transfer-leader", description = "Hands the leadership to another voter.")
     void transferLeader(
             @Mixin RaftEndpoint endpoint,

@@ -96,6 +96,23 @@ final class RaftEndpoint {
         }
     }
 
+    /** Runs a command with one row, prints its report, and returns its column {@code verdict}. */
+    boolean runCheck(AdminRequest.Kind kind, String verdict, Object... arguments)
+            throws StartupException {
+        try {
+            List<AdminRow> rows = fetch(kind, arguments);
+            require(rows.size() == 1, "the member has sent no verdict");
+            if (printsJson()) {
+                print(rows, /* asFields= */ false);
+            } else {
+                System.out.println(rows.getFirst().cells().get("report"));
+            }
+            return Boolean.parseBoolean(rows.getFirst().cells().get(verdict));
+        } catch (IOException failure) {
+            throw refusal(failure);
+        }
+    }
+
     List<AdminRow> fetch(AdminRequest.Kind kind, Object... arguments) throws IOException {
         List<AdminRow> rows = new ArrayList<>();
         call(

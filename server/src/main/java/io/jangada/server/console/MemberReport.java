@@ -1,23 +1,28 @@
 package io.jangada.server.console;
 
 import io.jangada.backup.archive.BackupStatus;
+import io.jangada.embedded.internal.stopcheck.Progress;
 import io.jangada.node.FollowerStatus;
 import io.jangada.node.NodeMetrics;
 import io.jangada.node.Readiness;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
+import io.jangada.server.etcd.state.ReadinessText;
 import io.jangada.server.etcd.state.Replica;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What one member says about itself. Members exchange it as JSON, so a component can be added, but
  * not renamed. Member IDs are hexadecimal.
  *
- * @param role the name of a {@link io.jangada.raft.Standing}
+ * @param role the name of a {@link Standing}
  * @param leader null if the member knows no leader
  * @param alarms the names of the active alarms
  * @param followers empty unless the member leads
@@ -49,8 +54,12 @@ public record MemberReport(
     public record Storage(
             int damagedEntries, long repairedEntries, long scrubPasses, boolean awaitsSnapshot) {}
 
-    /** Why the member cannot serve; see {@link Readiness}. */
-    public record NotReady(String cause, String reason) {}
+    /**
+     * Why the member cannot serve; see {@link Readiness}.
+     *
+     * @param stage null unless a stage makes no progress
+     */
+    public record NotReady(String cause, String reason, @Nullable String stage) {}
 
     /** The leader's view of another member; see {@link FollowerStatus}. */
     public record Follower(
@@ -73,7 +82,10 @@ public record MemberReport(
                 storage(replica.node().metrics()),
                 readiness.isReady()
                         ? null
-                        : new NotReady(readiness.cause().toString(), readiness.reason()),
+                        : new NotReady(
+                                readiness.cause().toString(),
+                                readiness.reason(),
+                                ReadinessText.stageOf(readiness)),
                 backup == null ? null : BackupReport.of(backup));
     }
 
@@ -92,6 +104,21 @@ public record MemberReport(
                 storage,
                 notReady,
                 backup == null ? null : backup.withoutTargetAndError());
+    }
+
+    Progress toProgress() {
+        Map<ServerId, Progress.Follower> views = new HashMap<>();
+        for (Follower follower : followers) {
+            views.put(
+                    new ServerId(Long.parseUnsignedLong(follower.id(), 16)),
+                    new Progress.Follower(follower.matchIndex(), -1));
+        }
+        return new Progress(
+                role.equals(Standing.LEADER.name()),
+                term,
+                appliedIndex,
+                notReady == null ? "" : notReady.reason(),
+                views);
     }
 
     private static List<String> alarms(Replica replica) {

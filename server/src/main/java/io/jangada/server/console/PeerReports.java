@@ -3,6 +3,7 @@ package io.jangada.server.console;
 import com.google.gson.JsonParseException;
 
 import io.jangada.backup.archive.BackupStatus;
+import io.jangada.embedded.internal.stopcheck.Progress;
 import io.jangada.node.VersionSupport;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
@@ -104,16 +105,33 @@ public final class PeerReports {
                     || version.equals(VersionSupport.UNADVERTISED)) {
                 continue;
             }
-            CompletableFuture<Bytes> response = new CompletableFuture<>();
-            peers.call(
-                    member,
-                    REQUEST,
-                    ROUND,
-                    bytes -> response.complete(bytes == null ? Bytes.EMPTY : bytes));
-            requests.add(response.thenAcceptAsync(bytes -> addReport(reports, member, bytes)));
+            requests.add(ask(member).thenAcceptAsync(bytes -> addReport(reports, member, bytes)));
         }
         return CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> new Round(startNanos, reports));
+    }
+
+    /** Asks one member now; see {@link Progress.Source}. Release 0.4.0 has no report. */
+    public void askProgress(ServerId member, Consumer<@Nullable Progress> callback) {
+        CompletableFuture<?> _ =
+                ask(member)
+                        .thenApplyAsync(bytes ->
+                                bytes.isEmpty()
+                                        ? null
+                                        : ConsoleJson.decode(bytes, MemberReport.class)
+                                                .toProgress())
+                        .whenComplete((progress, _) -> callback.accept(progress));
+    }
+
+    /** The response is empty if there is none. */
+    private CompletableFuture<Bytes> ask(ServerId member) {
+        CompletableFuture<Bytes> response = new CompletableFuture<>();
+        peers.call(
+                member,
+                REQUEST,
+                ROUND,
+                bytes -> response.complete(bytes == null ? Bytes.EMPTY : bytes));
+        return response;
     }
 
     private static void addReport(

@@ -12,6 +12,7 @@ import io.jangada.api.v3electionpb.ElectionGrpc;
 import io.jangada.api.v3lockpb.LockGrpc;
 import io.jangada.backup.archive.BackupStatus;
 import io.jangada.embedded.internal.host.Host;
+import io.jangada.embedded.internal.stopcheck.StopCheck;
 import io.jangada.frontend.ClientFrontend;
 import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.frontend.memory.MemoryAccount;
@@ -48,6 +49,7 @@ import io.jangada.server.etcd.lock.EtcdLockService;
 import io.jangada.server.etcd.lock.LockClaims;
 import io.jangada.server.etcd.maintenance.HealthService;
 import io.jangada.server.etcd.maintenance.MaintenanceService;
+import io.jangada.server.etcd.maintenance.StopAdvisor;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ServiceLimits;
 import io.jangada.server.etcd.session.SessionService;
@@ -56,6 +58,7 @@ import io.jangada.server.etcd.state.ServerStateMachine;
 import io.jangada.server.etcd.watch.WatchService;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.monitor.BackupMetrics;
+import io.jangada.server.monitor.CanStopEndpoint;
 import io.jangada.server.monitor.CertificateMetrics;
 import io.jangada.server.monitor.HealthEndpoints;
 import io.jangada.server.monitor.HeartbeatMonitor;
@@ -126,23 +129,35 @@ final class MemberServices implements AutoCloseable {
                         Duration.ofMillis(config.electionMillis()));
         PeerReports peerReports =
                 new PeerReports(replica, transport::ask, state.clock::now, this::backupStatus);
+        StopCheck stopCheck =
+                new StopCheck(
+                        replica.node(),
+                        host,
+                        replica.readiness()::current,
+                        peerReports::askProgress);
+        StopAdvisor stopAdvisor = new StopAdvisor(stopCheck, replica.memberView());
         transport.setRequestHandler(
-                peerReports.answerBefore(
-                        LineageRpc.answerBefore(state.spool, leaseRenewals::handlePeerRequest)));
+                stopCheck.answerBefore(
+                        peerReports.answerBefore(
+                                LineageRpc.answerBefore(
+                                        state.spool, leaseRenewals::handlePeerRequest))));
         tracing = config.tracing() == null ? null : new Tracing(config.tracing());
-        services = services(config, host, timeout);
+        services = services(config, host, timeout, stopAdvisor);
         backup = ContinuousBackup.of(config, host, state, replica, () -> ready);
         DurationHistogram walWriteLatency = measureWalWrites(replica.node());
         AdmissionController admission = new AdmissionController(replica.readiness()::isOverloaded);
         PeerMetrics peers = new PeerMetrics(replica.self(), transport, heartbeats);
         MemberMetrics metrics = metrics(config, admission, walWriteLatency, peers);
+        CanStopEndpoint canStop =
+                new CanStopEndpoint(
+                        stopAdvisor, replica.self(), !config.security().statusRequiresLogin());
         try {
             frontend =
                     ClientRoutes.start(
                             config,
                             services,
                             admission,
-                            new HealthEndpoints(replica, metrics).routes(),
+                            new HealthEndpoints(replica, metrics, canStop).routes(),
                             new ClusterStateReader.Sources(
                                     peerReports,
                                     state.timeline,
@@ -161,7 +176,8 @@ final class MemberServices implements AutoCloseable {
                 admission);
     }
 
-    private Services services(ServerConfig config, Host<?> host, Duration timeout) {
+    private Services services(
+            ServerConfig config, Host<?> host, Duration timeout, StopAdvisor stopAdvisor) {
         MemoryAccount memory = state.memory;
         ServerStateMachine machine = state.machine;
         machine.writeBudgets().setFreeBytes(() -> memory.freeBytes(MemoryKind.RESPONSES));
@@ -192,7 +208,11 @@ final class MemberServices implements AutoCloseable {
                 List.of(
                         KVGrpc.bindService(new KvService(executor, machine.compactionProgress())),
                         new MaintenanceService(
-                                        executor, config.backupFormat(), config.dataDir(), storeDir)
+                                        executor,
+                                        stopAdvisor,
+                                        config.backupFormat(),
+                                        config.dataDir(),
+                                        storeDir)
                                 .withBackupFormats(),
                         cluster.bindService(),
                         AdminGrpc.bindService(

@@ -9,6 +9,7 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.ReadinessText;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.metrics.PrometheusWriter;
@@ -23,10 +24,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Serves the HTTP endpoints {@code /health}, {@code /livez}, {@code /readyz}, {@code /version} and
- * {@code /metrics}. All but {@code /metrics} accept only GET.
+ * Serves the HTTP endpoints {@code /health}, {@code /livez}, {@code /readyz}, {@code /can-stop},
+ * {@code /version} and {@code /metrics}. All but {@code /metrics} accept only GET.
  */
-public record HealthEndpoints(Replica replica, MemberMetrics metrics) {
+public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandler canStop) {
     private static final String LINEARIZABLE_READ = "linearizable_read";
     private static final String NON_LEARNER = "non_learner";
     private static final String SERIALIZABLE_READ = "serializable_read";
@@ -40,6 +41,7 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics) {
     public Map<String, RouteHandler> routes() {
         Map<String, RouteHandler> routes = new HashMap<>();
         routes.put("/health", getOnly(this::health));
+        routes.put("/can-stop", getOnly(canStop));
         routes.put("/version", getOnly((exchange, _) -> version(exchange)));
         // Any method is accepted, as in etcd.
         routes.put("/metrics", (exchange, _) -> metrics(exchange));
@@ -83,7 +85,7 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics) {
         } else if (state.cause() == Readiness.Cause.NO_LEADER) {
             respondHealth(exchange, "RAFT NO LEADER");
         } else if (!isReadyBesidesAlarm(state)) {
-            respondHealth(exchange, "NOT READY: " + state.reason());
+            respondHealth(exchange, "NOT READY: " + ReadinessText.describe(state));
         } else {
             afterRead(readError ->
                     respondHealth(exchange, readError == null ? "" : "RANGE ERROR:" + readError));
@@ -98,6 +100,8 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics) {
 
     private void respondHealth(HttpExchange exchange, String reason) {
         replica.counters().recordHealth(reason.isEmpty());
+        String stage =
+                reason.isEmpty() ? null : ReadinessText.stageOf(replica.readiness().current());
         exchange.respond(
                 reason.isEmpty() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
                 HttpExchange.JSON,
@@ -105,6 +109,7 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics) {
                         + reason.isEmpty()
                         + "\",\"reason\":"
                         + new JsonPrimitive(reason)
+                        + (stage == null ? "" : ",\"stage\":\"" + stage + "\"")
                         + "}");
     }
 
@@ -165,7 +170,7 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics) {
             case SERIALIZABLE_READ -> {
                 Readiness state = replica.readiness().current();
                 boolean served = isReadyBesidesAlarm(state) || replica.readiness().admitsCalls();
-                yield served || !probe.equals(READYZ) ? null : state.reason();
+                yield served || !probe.equals(READYZ) ? null : ReadinessText.describe(state);
             }
             case DATA_CORRUPTION -> replica.isCorrupt() ? "alarm activated: CORRUPT" : null;
             case NON_LEARNER ->
@@ -183,18 +188,25 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics) {
     private void afterRead(Consumer<@Nullable String> handler) {
         Readiness state = replica.readiness().current();
         boolean electing =
-                replica.readiness().admitsCalls()
+                state.stage().isEmpty()
+                        && replica.readiness().admitsCalls()
                         && replica.readiness().isAboutToServe()
                         && !replica.readiness().isQuorumLost();
         if (!isReadyBesidesAlarm(state) && !electing) {
-            handler.accept(state.reason());
+            handler.accept(ReadinessText.describe(state));
             return;
         }
         replica.read(outcome ->
                 handler.accept(
                         switch (outcome) {
                             case ReadOutcome.Ready _ -> null;
-                            case ReadOutcome.Refused(Reason why) -> EtcdError.of(why).text();
+                            case ReadOutcome.Refused(Reason why) -> describeFailedRead(why);
                         }));
+    }
+
+    /** A stall that is found while a read waits also ends that read. */
+    private String describeFailedRead(Reason why) {
+        Readiness state = replica.readiness().current();
+        return state.stage().isPresent() ? ReadinessText.describe(state) : EtcdError.of(why).text();
     }
 }

@@ -4,10 +4,12 @@ import static io.jangada.server.metrics.PrometheusWriter.labels;
 
 import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.node.FollowerStatus;
+import io.jangada.node.Readiness;
 import io.jangada.node.Stats;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 import io.jangada.server.etcd.session.SessionMetrics;
+import io.jangada.server.etcd.state.ReadinessText;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.metrics.DurationHistogram;
@@ -15,6 +17,7 @@ import io.jangada.server.metrics.JvmMetrics;
 import io.jangada.server.metrics.PrometheusWriter;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -38,6 +41,7 @@ public record MemberMetrics(
         writeStore(out);
         writeJangada(out);
         writeFollowers(out);
+        writeStalls(out);
         RepairMetrics.write(replica.node().metrics(), out);
         out.gauge(
                 "jangada_corrupt_alarm",
@@ -121,6 +125,19 @@ public record MemberMetrics(
                 "etcd_server_proposals_failed_total",
                 "The total number of failed proposals seen.",
                 stats.proposalsFailed());
+    }
+
+    private void writeStalls(PrometheusWriter out) {
+        out.beginGauge(
+                "jangada_stalled",
+                "Whether this member is not ready because the stage has work and makes no"
+                        + " progress.");
+        Optional<Readiness.Stage> stalled = replica.node().readiness().stage();
+        for (Readiness.Stage stage : Readiness.Stage.ALL) {
+            out.sample(
+                    labels("stage", ReadinessText.nameOf(stage)),
+                    stalled.equals(Optional.of(stage)) ? 1 : 0);
+        }
     }
 
     /** Only the leader has samples. */

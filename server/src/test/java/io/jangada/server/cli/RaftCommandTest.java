@@ -84,10 +84,19 @@ final class RaftCommandTest {
         try (var first = member(1).member(1, a).start();
                 var second = member(20).join(a).listen(b).start()) {
             Await.until(() -> first.status().clusterVersion() == 2 && first.status().isReady());
-            assertThat(atA(0, "status")).contains("cluster test\n", "leader 1\n", "state ready\n");
+            assertThat(atA(0, "status"))
+                    .contains("cluster test\n", "leader 1\n", "state ready\n", "stalledStage -\n");
             assertThat(atA(0, "groups -w json")).startsWith("[{\"group\":\"\",\"member\":\"1\"");
             assertThat(atA(0, "members add 20 127.0.0.1:" + FreePorts.free() + " --learner"))
                     .contains(" learner ");
+            assertThat(atA(1, "can-stop")).contains("member 1 must not be stopped: it is the only");
+            Await.sparingly(
+                    "the learner can be stopped",
+                    () ->
+                            CommandResult.run(
+                                            "raft", "can-stop", "20", "-w", "json", "--endpoint", a)
+                                    .out()
+                                    .contains("\"canStop\":\"true\""));
             assertThat(atA(0, "members update 20 " + b)).contains("20 " + b + " learner");
             assertThat(atA(0, "members promote 20")).doesNotContain("learner");
             assertThat(atA(0, "members add 20 " + b)).hasLineCount(3);
@@ -186,6 +195,8 @@ final class RaftCommandTest {
             first.createGroup(8, List.of(a)).join();
             assertThat(atA(0, "groups")).contains("\n7 1 1 ", "\n8 1 1 ");
             assertThat(atA(1, "status")).contains("name a group");
+            assertThat(atA(1, "can-stop")).contains("group 7: member 1 must not", "group 8: ");
+            assertThat(raft(0, "can-stop --endpoint " + b)).contains("this host can be stopped");
             assertThat(atA(0, "backup @backup --group 7")).contains("cluster test.7");
             assertThat(atA(0, "verify --group 7")).contains("voters [1]\n");
             assertThat(atA(1, "members add 2 " + b + " --group 8")).contains("add-replica");

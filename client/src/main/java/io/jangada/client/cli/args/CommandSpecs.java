@@ -343,7 +343,7 @@ public final class CommandSpecs {
         CommandDefinition member =
                 root.addCommand(
                         "member",
-                        "list|add|remove|update|promote",
+                        "list|add|remove|update|promote|can-stop",
                         "Manages the members of the cluster.");
         CommandDefinition add =
                 member.addCommand(
@@ -355,6 +355,12 @@ public final class CommandSpecs {
         add.addBoolean(
                 "--learner",
                 "Add the member as a learner, which does not vote until it is promoted.");
+        member.addCommand(
+                "can-stop",
+                "<id>",
+                "Checks whether the other voters could still commit without a member.",
+                "Exits with 0 only if they have stored and applied a new entry. Asks all"
+                        + " endpoints.");
         CommandDefinition list = member.addCommand("list", "", "Lists the members of the cluster.");
         list.addFlag(consistencyFlag());
         member.addCommand("promote", "<id>", "Promotes a learner to a voter.");

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -32,6 +33,9 @@ public record EndpointCommands(Client client, List<String> endpoints, CommandCon
 
     /** The read that tests an endpoint's health. The key need not exist. */
     private static final Operation.Get HEALTH_PROBE = Operation.Get.of(Range.key("health"));
+
+    /** How long an unhealthy endpoint has to give its reason. */
+    private static final long REASON_WAIT_MILLIS = 500;
 
     /** Prints the status of each endpoint. Returns whether all of them responded. */
     public boolean status(ResultPrinter printer) {
@@ -161,12 +165,25 @@ public record EndpointCommands(Client client, List<String> endpoints, CommandCon
                 .thenCompose(problem ->
                         problem.isEmpty()
                                 ? pinned.async().alarms().handle(EndpointCommands::describeAlarms)
-                                : CompletableFuture.completedFuture(problem))
+                                : withReason(endpoint, problem))
                 .thenApply(problem ->
                         new EndpointHealth(
                                 ByteText.of(endpoint),
                                 System.nanoTime() - startNanos,
                                 problem.isEmpty() ? null : problem));
+    }
+
+    /** A read's error is the same for every cause, so this adds the reason from the status. */
+    private CompletableFuture<String> withReason(String endpoint, String problem) {
+        return client.async()
+                .status(endpoint)
+                .thenApply(status ->
+                        status.errors().stream()
+                                .filter(error -> error.startsWith("not ready: "))
+                                .map(error -> "; " + ByteText.of(error))
+                                .collect(Collectors.joining("", problem, "")))
+                .exceptionally(ignored -> problem)
+                .completeOnTimeout(problem, REASON_WAIT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /**

@@ -88,7 +88,8 @@ public record MemberCommands(CommandFlags flags, ResultPrinter printer, List<Str
         return urls;
     }
 
-    private long parseMemberId() {
+    /** Returns the only argument, a member's ID. */
+    public long parseMemberId() {
         String text = flags.onlyArgument("member ID is not provided");
         try {
             return CommandFlags.parseMemberId(text);

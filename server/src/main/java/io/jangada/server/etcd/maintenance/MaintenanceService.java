@@ -23,6 +23,7 @@ import io.jangada.api.etcdserverpb.SnapshotRequest;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
+import io.jangada.api.internal.StatusStopCheck;
 import io.jangada.api.internal.StatusVersions;
 import io.jangada.backup.BackupFormat;
 import io.jangada.frontend.call.CallContext;
@@ -37,6 +38,7 @@ import io.jangada.raft.Status;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.BackupPolicy;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.ReadinessText;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
 
@@ -44,6 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -52,15 +55,21 @@ import java.util.function.Supplier;
 public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private final RequestExecutor executor;
     private final Replica replica;
+    private final StopAdvisor stopAdvisor;
     private final BackupSender backups;
     private final BackupFormat backupFormat;
     private final StoreHasher hasher;
     private final CorruptAlarms corruptAlarms;
 
     public MaintenanceService(
-            RequestExecutor executor, BackupFormat format, Path dataDir, Path storeDir) {
+            RequestExecutor executor,
+            StopAdvisor stopAdvisor,
+            BackupFormat format,
+            Path dataDir,
+            Path storeDir) {
         this.executor = executor;
         this.replica = executor.replica();
+        this.stopAdvisor = stopAdvisor;
         Supplier<BackupPolicy> policy =
                 () ->
                         replica.activeStore()
@@ -85,6 +94,33 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> out) {
+        OptionalLong toStop = StatusStopCheck.memberOf(request);
+        if (toStop.isEmpty()) {
+            respondStatus(out, currentStatus());
+            return;
+        }
+        if (toStop.getAsLong() == 0) {
+            throw EtcdError.MEMBER_NOT_FOUND.exception();
+        }
+        CompletableFuture<?> _ =
+                stopAdvisor
+                        .ask(new ServerId(toStop.getAsLong()), /* showsNames= */ true)
+                        .thenAcceptAsync(
+                                answer ->
+                                        respondStatus(
+                                                out,
+                                                currentStatus()
+                                                        .mergeUnknownFields(answer.toFields())),
+                                CallContext.current());
+    }
+
+    private static void respondStatus(
+            StreamObserver<StatusResponse> out, StatusResponse.Builder status) {
+        out.onNext(status.build());
+        out.onCompleted();
+    }
+
+    private StatusResponse.Builder currentStatus() {
         Status status = replica.status();
         ServerId leader = status.leader();
         StatusResponse.Builder answer =
@@ -111,8 +147,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             answer.addErrors(EtcdError.NO_LEADER.text());
         }
         Readiness readiness = replica.readiness().current();
-        if (!readiness.isReady() && replica.readiness().turnsClientsAway()) {
-            answer.addErrors("not ready: " + readiness.reason());
+        if (readiness.stage().isPresent()
+                || (!readiness.isReady() && replica.readiness().turnsClientsAway())) {
+            answer.addErrors("not ready: " + ReadinessText.describe(readiness));
         }
         if (replica.isFull()) {
             // The trailing space is part of etcd's text, which operators match in full.
@@ -123,8 +160,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             answer.addErrors(
                     "memberID:" + Long.toUnsignedString(member.value()) + " alarm:CORRUPT ");
         }
-        out.onNext(answer.build());
-        out.onCompleted();
+        return answer;
     }
 
     @Override

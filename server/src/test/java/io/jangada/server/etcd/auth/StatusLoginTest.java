@@ -36,6 +36,11 @@ final class StatusLoginTest {
                         .isZero();
             }
             assertThat(run(member, "endpoint health --user=alice:wonder").exit()).isZero();
+            String canStop = "member can-stop " + member.replica().self();
+            assertThat(run(member, canStop).err()).contains("user name is empty");
+            assertThat(run(member, canStop + " --user=alice:wonder").err())
+                    .contains("member default (", "only voter");
+            assertThat(member.body("/can-stop")).contains("only voter").doesNotContain("default");
             assertThat(member.http("POST", "/v3/cluster/member/list").body())
                     .contains("user name is empty");
             for (String path : List.of("/health", "/livez", "/readyz", "/version")) {

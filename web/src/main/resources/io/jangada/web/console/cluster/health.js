@@ -83,6 +83,7 @@ export function healthOf(state, member) {
   if (isHealthUnknown(state, member)) return { tone: 'warning', text: 'Unknown' };
   if (!report) return progress?.responsive ? { tone: 'warning', text: 'No report' } : { tone: 'danger', text: 'Unreachable' };
   if (report.notReady?.cause === 'REFUSED') return { tone: 'danger', text: 'Refused' };
+  if (report.notReady?.stage) return { tone: 'danger', text: `Stalled: ${report.notReady.stage}` };
   if (report.alarms.length > 0) return { tone: 'danger', text: 'Alarm' };
   if (report.storage?.awaitsSnapshot || report.storage?.damagedEntries) return { tone: 'danger', text: 'Damaged' };
   if (!report.leader) return { tone: 'warning', text: 'No leader' };

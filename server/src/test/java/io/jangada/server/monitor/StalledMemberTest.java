@@ -1,0 +1,122 @@
+package io.jangada.server.monitor;
+
+import static io.jangada.server.etcd.ClientCommandsTest.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.LatencyListener;
+import io.jangada.server.support.CommandResult;
+import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/** What an operator sees of three members, of which one follower's log writer hangs. */
+@Tag("long")
+final class StalledMemberTest {
+    private static final CompletableFuture<Void> RELEASED = new CompletableFuture<>();
+    private static final List<TestMember> MEMBERS = new ArrayList<>();
+
+    @TempDir private static Path folder;
+    private static TestMember sick;
+    private static TestMember well;
+
+    @BeforeAll
+    static void start() throws Exception {
+        List<Integer> ports = FreePorts.free(3);
+        for (int i = 0; i < ports.size(); i++) {
+            MEMBERS.add(TestMember.launch(folder, ports, i, "--election-timeout=300"));
+        }
+        MEMBERS.forEach(TestMember::awaitReady);
+        MEMBERS.forEach(TestMember::awaitLatestClusterVersion);
+        well = MEMBERS.getFirst();
+        long revision = well.replica().store().revision();
+        awaitPage(well, "/can-stop", page -> page.statusCode() == 200);
+        assertThat(well.replica().store().revision()).isEqualTo(revision);
+
+        sick = MEMBERS.get(MEMBERS.get(1).replica().isLeader() ? 2 : 1);
+        sick.replica()
+                .node()
+                .metrics()
+                .addLatencyListener(
+                        new LatencyListener() {
+                            @Override
+                            public void fsynced(long nanos) {
+                                RELEASED.join();
+                            }
+                        });
+    }
+
+    @AfterAll
+    static void stop() {
+        RELEASED.complete(null);
+        MEMBERS.forEach(TestMember::close);
+    }
+
+    private static HttpResponse<String> get(TestMember member, String path) {
+        try {
+            return member.http("GET", path);
+        } catch (Exception failed) {
+            throw new AssertionError(path, failed);
+        }
+    }
+
+    private static void awaitPage(
+            TestMember member, String path, Predicate<HttpResponse<String>> condition) {
+        Await.sparingly(path, () -> condition.test(get(member, path)));
+    }
+
+    @Test
+    void allowsToStopOnlyTheSickMember() {
+        String missing =
+                "\n  member m%d (%s) ".formatted(MEMBERS.indexOf(sick), sick.replica().self());
+        HttpResponse<String> page = get(well, "/can-stop");
+        assertThat(page.statusCode()).isEqualTo(503);
+        assertThat(page.body()).contains("must not be stopped", missing);
+        CommandResult refused =
+                run(
+                        well,
+                        "member can-stop "
+                                + well.replica().self()
+                                + " --endpoints=127.0.0.1:"
+                                + sick.address().getPort());
+        assertThat(refused.exit()).isEqualTo(1);
+        assertThat(refused.err().split(Pattern.quote(missing), -1)).as("%s", refused).hasSize(3);
+
+        awaitPage(sick, "/can-stop", each -> each.statusCode() == 200);
+        awaitPage(
+                well,
+                "/can-stop?member=" + sick.replica().self(),
+                each -> each.statusCode() == 200);
+        Await.sparingly(
+                "the command allows the stop",
+                () -> {
+                    CommandResult result = run(sick, "member can-stop " + sick.replica().self());
+                    return result.exit() == 0 && result.out().contains("can be stopped");
+                });
+    }
+
+    @Test
+    void answersNoOtherQuestionThanWasAsked() throws Exception {
+        for (String query :
+                List.of("id=1", "member=", "member=0", "member=m1", "member=1&member=2")) {
+            assertThat(get(sick, "/can-stop?" + query).statusCode()).as(query).isEqualTo(400);
+        }
+        assertThat(get(sick, "/can-stop?member=1").body()).contains("does not know it");
+        assertThat(sick.http("POST", "/can-stop").statusCode()).isEqualTo(405);
+        assertThat(run(well, "member can-stop 0").exit()).isEqualTo(1);
+    }
+}
