@@ -363,6 +363,22 @@ class RaftMetricsTest {
     }
 
     @Test
+    void namesTheStalledStage() {
+        bind(leader, registry);
+        assertThat(value("stalled", "stage", "apply")).isZero();
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        try {
+            var _ = leader.query(released::join);
+            var _ = leader.propose(Bytes.utf8("x"));
+            Await.until(() -> value("stalled", "stage", "apply") == 1);
+            assertThat(value("stalled", "stage", "disk")).isZero();
+        } finally {
+            released.complete(null);
+        }
+        Await.until(() -> value("stalled", "stage", "apply") == 0);
+    }
+
+    @Test
     void manualListsExactlyTheMeters() throws IOException {
         change(leader.members().withLearner(TWO));
         bind(leader, registry);

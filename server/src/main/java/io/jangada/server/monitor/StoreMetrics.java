@@ -6,7 +6,22 @@ import io.jangada.server.datadir.StoreScrubber;
 import io.jangada.server.metrics.PrometheusWriter;
 
 /** The metrics of the storage engine. */
-public record StoreMetrics(DurableDatabase database, StoreScrubber scrubber) {
+public final class StoreMetrics {
+    private final DurableDatabase database;
+    private final StoreScrubber scrubber;
+
+    /** RocksDB reports its size under the mutex that its own file operations may hold. */
+    private final BlockingGauge diskBytes;
+
+    public StoreMetrics(DurableDatabase database, StoreScrubber scrubber) {
+        this.database = database;
+        this.scrubber = scrubber;
+        this.diskBytes =
+                new BlockingGauge(() -> {
+                    StorageEngine engine = database.store().engine();
+                    return engine == null ? 0 : engine.diskBytes();
+                });
+    }
 
     public void write(PrometheusWriter out) {
         StorageEngine engine = database.store().engine();
@@ -17,7 +32,7 @@ public record StoreMetrics(DurableDatabase database, StoreScrubber scrubber) {
         out.gauge(
                 "jangada_store_disk_size_in_bytes",
                 "Size of the files of this member's storage engine, in bytes.",
-                engine == null ? 0 : engine.diskBytes());
+                diskBytes.read());
         out.gauge(
                 "jangada_store_durable_index",
                 "Index of the last log entry that this member's storage engine is known to have"

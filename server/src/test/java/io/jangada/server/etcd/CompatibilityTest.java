@@ -106,7 +106,9 @@ public final class CompatibilityTest {
         try (TestMember member = TestMember.start(directory)) {
             for (String path : paths) {
                 String one = path.endsWith("/") ? path + "kv/range" : path;
-                assertThat(member.http("GET", one).statusCode()).as(path).isIn(200, 405);
+                // The only voter must not be stopped.
+                List<Integer> served = path.equals("/can-stop") ? List.of(503) : List.of(200, 405);
+                assertThat(member.http("GET", one).statusCode()).as(path).isIn(served);
             }
         }
     }

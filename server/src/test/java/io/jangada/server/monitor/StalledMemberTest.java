@@ -110,6 +110,32 @@ final class StalledMemberTest {
     }
 
     @Test
+    void everySurfaceNamesTheStage() {
+        String stage = "(stage: disk)";
+        Await.sparingly(
+                "the stall is found",
+                () -> {
+                    run(well, "put key value");
+                    return get(sick, "/readyz").body().contains(stage);
+                });
+
+        for (String path : List.of("/readyz?verbose", "/readyz/linearizable_read")) {
+            awaitPage(sick, path, page -> page.statusCode() == 503 && page.body().contains(stage));
+        }
+        awaitPage(sick, "/health", page -> page.body().endsWith(",\"stage\":\"disk\"}"));
+        awaitPage(
+                sick,
+                "/metrics",
+                page -> page.body().contains("jangada_stalled{stage=\"disk\"} 1"));
+        assertThat(get(well, "/metrics").body()).contains("jangada_stalled{stage=\"disk\"} 0");
+        assertThat(get(sick, "/livez").statusCode()).isEqualTo(200);
+        Await.sparingly("the status", () -> run(sick, "endpoint status").out().contains(stage));
+        Await.sparingly(
+                "the health",
+                () -> run(sick, "endpoint health --command-timeout=500ms").err().contains(stage));
+    }
+
+    @Test
     void answersNoOtherQuestionThanWasAsked() throws Exception {
         for (String query :
                 List.of("id=1", "member=", "member=0", "member=m1", "member=1&member=2")) {
