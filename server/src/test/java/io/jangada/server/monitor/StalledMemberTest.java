@@ -4,7 +4,6 @@ import static io.jangada.server.etcd.ClientCommandsTest.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.LatencyListener;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
@@ -24,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** What an operator sees of three members, of which one follower's log writer hangs. */
+/** What an operator sees of three members, of which one follower's apply thread hangs. */
 @Tag("long")
 final class StalledMemberTest {
     private static final CompletableFuture<Void> RELEASED = new CompletableFuture<>();
@@ -48,16 +47,9 @@ final class StalledMemberTest {
         assertThat(well.replica().store().revision()).isEqualTo(revision);
 
         sick = MEMBERS.get(MEMBERS.get(1).replica().isLeader() ? 2 : 1);
-        sick.replica()
-                .node()
-                .metrics()
-                .addLatencyListener(
-                        new LatencyListener() {
-                            @Override
-                            public void fsynced(long nanos) {
-                                RELEASED.join();
-                            }
-                        });
+        CompletableFuture<Void> blocked = new CompletableFuture<>();
+        var _ = sick.replica().node().query(() -> blocked.complete(null) ? RELEASED.join() : null);
+        blocked.join();
     }
 
     @AfterAll
@@ -111,7 +103,7 @@ final class StalledMemberTest {
 
     @Test
     void everySurfaceNamesTheStage() {
-        String stage = "(stage: disk)";
+        String stage = "(stage: apply)";
         Await.sparingly(
                 "the stall is found",
                 () -> {
@@ -122,12 +114,12 @@ final class StalledMemberTest {
         for (String path : List.of("/readyz?verbose", "/readyz/linearizable_read")) {
             awaitPage(sick, path, page -> page.statusCode() == 503 && page.body().contains(stage));
         }
-        awaitPage(sick, "/health", page -> page.body().endsWith(",\"stage\":\"disk\"}"));
+        awaitPage(sick, "/health", page -> page.body().endsWith(",\"stage\":\"apply\"}"));
         awaitPage(
                 sick,
                 "/metrics",
-                page -> page.body().contains("jangada_stalled{stage=\"disk\"} 1"));
-        assertThat(get(well, "/metrics").body()).contains("jangada_stalled{stage=\"disk\"} 0");
+                page -> page.body().contains("jangada_stalled{stage=\"apply\"} 1"));
+        assertThat(get(well, "/metrics").body()).contains("jangada_stalled{stage=\"apply\"} 0");
         assertThat(get(sick, "/livez").statusCode()).isEqualTo(200);
         Await.sparingly("the status", () -> run(sick, "endpoint status").out().contains(stage));
         Await.sparingly(

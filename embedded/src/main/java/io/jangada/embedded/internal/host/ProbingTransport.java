@@ -113,6 +113,11 @@ final class ProbingTransport implements Transport {
     }
 
     @Override
+    public long receivedChunks(ServerId peer) {
+        return transport.receivedChunks(peer);
+    }
+
+    @Override
     public boolean isUnreachable(ServerId peer) {
         return transport.isUnreachable(peer);
     }
