@@ -188,6 +188,21 @@ final class RaftCommandTest {
     }
 
     @Test
+    void allowsToStopAHostWhoseGroupsKeepTheirQuorum() throws IOException {
+        String c = "127.0.0.1:" + FreePorts.free();
+        try (var first = host("a", a);
+                var _ = host("b", b)) {
+            try (var _ = host("c", c)) {
+                first.createGroup(7, List.of(a, b, c)).join();
+                Await.sparingly(
+                        "the host can be stopped",
+                        () -> CommandResult.run("raft", "can-stop", "--endpoint", a).exit() == 0);
+            }
+            assertThat(atA(1, "can-stop")).contains("group 7: ", " does not respond");
+        }
+    }
+
+    @Test
     void administersHosts() throws IOException {
         try (var first = host("a", a);
                 var second = host("b", b)) {

@@ -15,6 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -102,7 +105,7 @@ final class StalledMemberTest {
     }
 
     @Test
-    void everySurfaceNamesTheStage() {
+    void everySurfaceNamesTheStage() throws Exception {
         String stage = "(stage: apply)";
         Await.sparingly(
                 "the stall is found",
@@ -120,6 +123,19 @@ final class StalledMemberTest {
                 "/metrics",
                 page -> page.body().contains("jangada_stalled{stage=\"apply\"} 1"));
         assertThat(get(well, "/metrics").body()).contains("jangada_stalled{stage=\"apply\"} 0");
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            URI uri =
+                    URI.create(
+                            "http://127.0.0.1:" + sick.address().getPort() + "/console/api/state");
+            HttpRequest state =
+                    HttpRequest.newBuilder(uri)
+                            .header("jangada-console", "1")
+                            .POST(HttpRequest.BodyPublishers.ofString("{}"))
+                            .build();
+            assertThat(http.send(state, HttpResponse.BodyHandlers.ofString()).body())
+                    .contains("\"stage\":\"apply\"");
+        }
         assertThat(get(sick, "/livez").statusCode()).isEqualTo(200);
         Await.sparingly("the status", () -> run(sick, "endpoint status").out().contains(stage));
         Await.sparingly(
