@@ -25,6 +25,7 @@ final class ServerThreadsTest {
                         "server.console.PeerReports",
                         "server.etcd.maintenance.MaintenanceService",
                         "server.etcd.session.SessionService",
+                        "server.monitor.BlockingGauge",
                         "frontend.streaming.PieceWriter",
                         // Threads of the process, which precede or outlive a member.
                         "server.cli.ServerCommand",

@@ -245,15 +245,17 @@ final class MemberServices implements AutoCloseable {
             AdmissionController admission,
             DurationHistogram walWriteLatency,
             PeerMetrics peers) {
+        StoreMetrics store = new StoreMetrics(state.store.database(), housekeeping.scrubber());
         return new MemberMetrics(
                 replica,
                 admission,
                 walWriteLatency,
+                store::refresh,
                 List.of(
                         replica.counters()::write,
                         state.watches::write,
                         peers::write,
-                        new StoreMetrics(state.store.database(), housekeeping.scrubber())::write,
+                        store::write,
                         new CertificateMetrics(config.security())::write,
                         new MemoryMetrics(
                                         state.heap.budget(),

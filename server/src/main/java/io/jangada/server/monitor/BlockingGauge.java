@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  */
 final class BlockingGauge {
     /** Only the scrape that meets the hang first waits this long. */
-    private static final long WAIT_MILLIS = 200;
+    private static final long WAIT_MILLIS = 1000;
 
     private final LongSupplier source;
     private final AtomicBoolean reading = new AtomicBoolean();
@@ -21,17 +21,21 @@ final class BlockingGauge {
         this.source = source;
     }
 
-    /** Returns the current value, or the last one that the source has given. */
-    long read() {
-        if (reading.compareAndSet(false, true)) {
-            CompletableFuture<Boolean> done = new CompletableFuture<>();
-            Thread.ofPlatform().daemon().name("jangada-gauge").start(() -> refresh(done));
-            done.completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS).join();
+    /** Completes when {@link #latest} is current, or when that is not worth waiting for. */
+    CompletableFuture<?> refresh() {
+        if (!reading.compareAndSet(false, true)) {
+            return CompletableFuture.completedFuture(false);
         }
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        Thread.ofPlatform().daemon().name("jangada-gauge").start(() -> read(done));
+        return done.completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    long latest() {
         return latest;
     }
 
-    private void refresh(CompletableFuture<Boolean> done) {
+    private void read(CompletableFuture<Boolean> done) {
         try {
             latest = source.getAsLong();
         } finally {

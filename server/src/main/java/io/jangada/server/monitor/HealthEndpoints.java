@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -44,7 +45,7 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
         routes.put("/can-stop", getOnly(canStop));
         routes.put("/version", getOnly((exchange, _) -> version(exchange)));
         // Any method is accepted, as in etcd.
-        routes.put("/metrics", (exchange, _) -> metrics(exchange));
+        routes.put("/metrics", (exchange, _) -> scrape(exchange));
         for (Map.Entry<String, List<String>> path :
                 Map.of("livez", LIVENESS_CHECKS, READYZ, READINESS_CHECKS).entrySet()) {
             String probe = path.getKey();
@@ -115,6 +116,17 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
 
     private static void version(HttpExchange exchange) {
         exchange.respond(HttpResponseStatus.OK, HttpExchange.JSON, ReportedVersions.JSON);
+    }
+
+    private void scrape(HttpExchange exchange) {
+        Runnable respond =
+                () -> {
+                    if (!exchange.hasEnded()) {
+                        metrics(exchange);
+                    }
+                };
+        CompletableFuture<?> _ =
+                metrics.refresh().get().thenRun(() -> exchange.eventLoop().execute(respond));
     }
 
     private void metrics(HttpExchange exchange) {

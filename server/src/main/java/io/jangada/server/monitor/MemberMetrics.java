@@ -18,19 +18,23 @@ import io.jangada.server.metrics.PrometheusWriter;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Renders a member's {@code /metrics} page, under etcd's metric names where they exist. It counts
  * nothing itself, and reads every value at the time of the scrape.
  *
  * @param walWriteLatency the latency of write-ahead log writes, including their fsync
+ * @param refresh precedes a scrape, and reads the values that may block
  * @param otherSources components that write their own metrics
  */
 public record MemberMetrics(
         Replica replica,
         AdmissionController admission,
         DurationHistogram walWriteLatency,
+        Supplier<CompletableFuture<?>> refresh,
         List<Consumer<PrometheusWriter>> otherSources) {
 
     /** Returns all metrics in the Prometheus text format. */

@@ -5,6 +5,8 @@ import io.jangada.kv.engine.StorageEngine;
 import io.jangada.server.datadir.StoreScrubber;
 import io.jangada.server.metrics.PrometheusWriter;
 
+import java.util.concurrent.CompletableFuture;
+
 /** The metrics of the storage engine. */
 public final class StoreMetrics {
     private final DurableDatabase database;
@@ -23,6 +25,11 @@ public final class StoreMetrics {
                 });
     }
 
+    /** Reads what may block, for the next {@link #write}. It completes within a second. */
+    public CompletableFuture<?> refresh() {
+        return diskBytes.refresh();
+    }
+
     public void write(PrometheusWriter out) {
         StorageEngine engine = database.store().engine();
         out.gauge(
@@ -32,7 +39,7 @@ public final class StoreMetrics {
         out.gauge(
                 "jangada_store_disk_size_in_bytes",
                 "Size of the files of this member's storage engine, in bytes.",
-                diskBytes.read());
+                diskBytes.latest());
         out.gauge(
                 "jangada_store_durable_index",
                 "Index of the last log entry that this member's storage engine is known to have"

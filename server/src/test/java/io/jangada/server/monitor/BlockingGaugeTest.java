@@ -17,11 +17,16 @@ final class BlockingGaugeTest {
         BlockingGauge gauge =
                 new BlockingGauge(() -> reads.incrementAndGet() == 1 ? 7 : disk.join());
 
-        Await.until(() -> gauge.read() == 7 && reads.get() == 2);
-        assertThat(gauge.read()).isEqualTo(7);
+        Await.until(() -> scrape(gauge) == 7 && reads.get() == 2);
+        assertThat(scrape(gauge)).isEqualTo(7);
         assertThat(reads).hasValue(2);
 
         disk.complete(8L);
-        Await.until(() -> gauge.read() == 8);
+        Await.until(() -> scrape(gauge) == 8);
+    }
+
+    private static long scrape(BlockingGauge gauge) {
+        gauge.refresh().join();
+        return gauge.latest();
     }
 }
