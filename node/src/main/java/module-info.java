@@ -30,9 +30,6 @@ module io.jangada.node {
     exports io.jangada.node.internal.os to
             io.jangada.rocksdb,
             io.jangada.transport;
-    exports io.jangada.node.internal.queue to
-            io.jangada.embedded;
     exports io.jangada.node.internal.wire to
-            io.jangada.embedded,
             io.jangada.transport;
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Function;
 
-/** Opens the factories that take internal types to {@link NodeAccess}. */
+/** Opens the factories that take internal types, and what else is no API, to {@link NodeAccess}. */
 final class InternalFactories extends NodeAccess {
     @Override
     public <R> Node<R> start(
@@ -23,6 +23,11 @@ final class InternalFactories extends NodeAccess {
             Function<ServerId, String> names,
             VersionSupport versions) {
         return Node.startOn(config, storage, machine, transport, scheduler, stop, names, versions);
+    }
+
+    @Override
+    public void proposeTestEntry(Node<?> node) {
+        node.proposeTestEntry();
     }
 
     @Override

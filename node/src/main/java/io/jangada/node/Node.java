@@ -4,6 +4,7 @@ import io.jangada.node.internal.log.AsyncLogger;
 import io.jangada.node.internal.log.MemberNames;
 import io.jangada.node.internal.log.RaftEventLogger;
 import io.jangada.node.internal.log.StallLogger;
+import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
 import io.jangada.node.internal.queue.RequestWatchdog;
 import io.jangada.node.internal.thread.HandOver;
@@ -207,6 +208,10 @@ public final class Node<R> implements AutoCloseable {
                 beforeEachTurn(this::reportFailures, watchdog),
                 watchdogSignal,
                 idleNanos);
+    }
+
+    void proposeTestEntry() {
+        member.context.inbox().report(new DriverInbox.TestEntryRequested());
     }
 
     private void reportFailures() {

@@ -65,7 +65,6 @@ public final class Host<E extends Exception> implements Closeable {
     /** Owns the storage and the transport, once it exists. */
     private @Nullable Node<?> node;
 
-    private @Nullable ProbingTransport probes;
     private long electionTimeoutNanos;
 
     /**
@@ -216,7 +215,7 @@ public final class Host<E extends Exception> implements Closeable {
             VersionSupport versions) {
         Config config = settings.withMembers(record().initialConfiguration());
         electionTimeoutNanos = config.core().electionTimeoutMin();
-        probes = new ProbingTransport(peers, config);
+
         try {
             Node<R> started =
                     NodeAccess.get()
@@ -224,7 +223,7 @@ public final class Host<E extends Exception> implements Closeable {
                                     config,
                                     storage(),
                                     machine,
-                                    probes,
+                                    peers,
                                     environment.clock(),
                                     stop,
                                     names,
@@ -237,11 +236,6 @@ public final class Host<E extends Exception> implements Closeable {
             transport = null;
             throw unbound;
         }
-    }
-
-    /** Asks the leader to replicate an entry that changes nothing. The request may be lost. */
-    public void sendProbe(ServerId leader, long term) {
-        Objects.requireNonNull(probes).sendProbe(leader, term);
     }
 
     /** The minimum election timeout of the member that was started. */

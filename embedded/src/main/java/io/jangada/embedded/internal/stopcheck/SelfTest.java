@@ -4,9 +4,9 @@ import io.jangada.embedded.internal.stopcheck.Evidence.Commit;
 import io.jangada.node.Node;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
+import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
-import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
@@ -115,11 +115,7 @@ final class SelfTest {
 
     private void sendProbe() {
         sentNanos = context.now();
-        Status status = node.status();
-        ServerId leader = status.leader();
-        if (leader != null) {
-            context.host().sendProbe(leader, status.currentTerm());
-        }
+        NodeAccess.get().proposeTestEntry(node);
     }
 
     private @Nullable Commit commit() {

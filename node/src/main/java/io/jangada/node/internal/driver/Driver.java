@@ -411,6 +411,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
             case DriverInbox.FetchedToApply fetched -> commits.onFetched(fetched);
             case DriverInbox.ChangeRequested change -> membership.onRequested(change);
             case DriverInbox.TransferRequested transfer -> leadership.request(transfer);
+            case DriverInbox.TestEntryRequested() -> proposals.proposeTestEntry();
             case DriverInbox.TurnRequested() -> {}
             case DriverInbox.FatalError(var what, var cause) -> failStop(what, cause);
         }

@@ -33,9 +33,6 @@ public final class ProgressMonitor {
         default void resumed(Stall stall) {}
     }
 
-    /** More than a jumbo frame, so that the probe fills a packet on any link. */
-    private static final int LARGE_PROBE_BYTES = 16 << 10;
-
     private final MemberContext<?> member;
     private final Protocol protocol;
     private final KnownLeader leader;
@@ -137,7 +134,7 @@ public final class ProgressMonitor {
         boolean forwarding = followed != null && member.proposals().pending() > 0;
         if (forward.update(elapsedNanos, isLeader, forwarding, member.proposals().appliedSequence())
                 && followed != null) {
-            int largeBytes = Math.min(LARGE_PROBE_BYTES, member.journal().payloadBytesMax());
+            int largeBytes = Math.min(Probe.LARGE_BYTES, member.journal().payloadBytesMax());
             int bytes = forward.stall() == null ? Probe.BYTES_MIN : largeBytes;
             var probe = new Probe(protocol.core().durableTerm(), bytes);
             member.sender().send(followed, new PeerMessage.Progress(probe));

@@ -15,9 +15,11 @@ import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.session.SessionExpirer;
 import io.jangada.node.internal.timing.Phase;
 import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.ProgressMessage.Probe;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Payload;
+import io.jangada.raft.Bytes;
 import io.jangada.raft.Input;
 import io.jangada.raft.Raft;
 import io.jangada.raft.Sizes;
@@ -162,6 +164,16 @@ public final class ProposalCoordinator<R> {
 
     public void proposeEmptyEntry() {
         proposeNodeCommand(EntryCodec.emptyEntry(member.config().self(), member.boot()));
+    }
+
+    /** Like {@link #proposeEmptyEntry}, but a link that loses large packets loses this one. */
+    public void proposeTestEntry() {
+        int bytes = Math.min(Probe.LARGE_BYTES, journal.payloadBytesMax()) - ProposalId.BYTES;
+        // Recovery would take zeros for a torn write.
+        Bytes padding = Bytes.utf8("p".repeat(bytes));
+        proposeNodeCommand(
+                EntryCodec.encode(
+                        new ProposalId(member.config().self(), member.boot(), 0), padding));
     }
 
     private void step(List<Payload> commands) {

@@ -159,6 +159,9 @@ public final class DriverInbox implements Transport.Receiver, PeerCodecs.CodecSo
     public record TransferRequested(@Nullable ServerId to, CompletableFuture<TransferOutcome> done)
             implements Event {}
 
+    /** A caller wants to see whether an entry can be replicated. */
+    public record TestEntryRequested() implements Event {}
+
     /** A caller has queued a listener or a snapshot request, which the end of a turn serves. */
     public record TurnRequested() implements Event {}
 

@@ -54,6 +54,12 @@ public abstract class NodeAccess {
             Function<ServerId, String> names,
             VersionSupport versions);
 
+    /**
+     * Proposes a large entry that every member stores and then drops as a duplicate. It may be
+     * lost.
+     */
+    public abstract void proposeTestEntry(Node<?> node);
+
     /** Like {@link Member#assemble}, for a member that charges {@code budget}, if there is one. */
     public abstract <R> Member<R> assemble(
             Config config,

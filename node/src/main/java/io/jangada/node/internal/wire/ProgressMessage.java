@@ -60,5 +60,8 @@ public sealed interface ProgressMessage {
      */
     record Probe(long term, int bytes) implements ProgressMessage {
         public static final int BYTES_MIN = Long.BYTES;
+
+        /** More than a jumbo frame, so that it fills a packet on any link. */
+        public static final int LARGE_BYTES = 16 << 10;
     }
 }
