@@ -233,6 +233,14 @@ public abstract class CallContext implements Executor {
     /** Makes a gRPC client reconnect, so that it prefers its other endpoints. Thread-safe. */
     public void dismissClient() {}
 
+    /**
+     * Returns whether the call has arrived right after its connection became ready, as one does
+     * that had no other connection to use. Only the event loop may ask.
+     */
+    public boolean hasAwaitedConnection() {
+        return false;
+    }
+
     /** Returns whether the whole response was sent or the client has gone. Thread-safe. */
     public abstract boolean hasEnded();
 

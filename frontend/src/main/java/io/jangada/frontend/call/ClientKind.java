@@ -13,8 +13,20 @@ public enum ClientKind {
     /** jetcd repeats no write, but gRPC does so once if the server refuses the stream. */
     JETCD,
 
-    /** Jangada's client knows the error's text, and the rest leave it to the application. */
+    /** Jangada's client knows the error's text, and chooses its endpoints itself. */
+    JANGADA,
+    /** The rest leave an error to the application. */
     OTHER;
+
+    /** Whether the client repeats a refused call, and resumes a watch, on another endpoint. */
+    public boolean failsOver() {
+        return this != OTHER;
+    }
+
+    /** Whether gRPC chooses the client's endpoint, so that only a GOAWAY makes it prefer others. */
+    public boolean isBalancedByGrpc() {
+        return this == GO || this == JETCD;
+    }
 
     /** Recognizes the sender of a gRPC request. */
     static ClientKind of(HttpExchange exchange) {
@@ -24,6 +36,9 @@ public enum ClientKind {
         }
         if (agent.contains("grpc-go/")) {
             return GO;
+        }
+        if (agent.startsWith("jangada ")) {
+            return JANGADA;
         }
         // Neither jetcd nor Jangada's client up to 0.5.0 names itself. Only ours sets deadlines.
         return agent.startsWith("grpc-java") && exchange.header("grpc-timeout") == null

@@ -1,5 +1,6 @@
 package io.jangada.frontend.call;
 
+import io.jangada.frontend.http.Dismissal;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.memory.CallMemory;
 
@@ -75,9 +76,14 @@ public final class ExchangeCallContext extends CallContext {
 
     @Override
     public void dismissClient() {
-        if (clientKind() != ClientKind.OTHER) {
-            exchange.runInOrder(exchange::dismissClient);
+        if (clientKind().isBalancedByGrpc()) {
+            exchange.runInOrder(() -> exchange.dismissClient(Dismissal.AT_ONCE));
         }
+    }
+
+    @Override
+    public boolean hasAwaitedConnection() {
+        return exchange.hasAwaitedConnection();
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.jangada.frontend.admission.ResponseErrors;
 import io.jangada.frontend.call.ClientKind;
 import io.jangada.frontend.call.ExchangeCallContext;
 import io.jangada.frontend.call.ServiceCall;
+import io.jangada.frontend.http.Dismissal;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.MemoryAccount;
@@ -41,6 +42,8 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
     /** etcd's Go client takes this for a request that was never sent, and repeats even a write. */
     private static final Status NOT_SENT =
             Status.UNAVAILABLE.withDescription("there is no connection available");
+
+    private static final String KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
 
     private final HttpExchange exchange;
     private final ServerMethodDefinition<Object, Object> method;
@@ -220,14 +223,22 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
         String text = status.getDescription();
         boolean behind = text != null && text.startsWith(RequestErrors.BEHIND_TEXT);
         ClientKind client = behind ? context.clientKind() : ClientKind.OTHER;
-        if (client == ClientKind.OTHER) {
+        if (!client.isBalancedByGrpc()) {
             writer.close(status, trailers);
         } else if (client == ClientKind.JETCD && !writer.hasStarted()) {
             exchange.refuse();
         } else {
-            exchange.dismissClient();
+            exchange.dismissClient(dismissalOf(client));
             writer.close(singleResponse ? NOT_SENT : status, trailers);
         }
+    }
+
+    /** A lease has time for few attempts, so the next one must reach another member. */
+    private Dismissal dismissalOf(ClientKind client) {
+        if (!getMethodDescriptor().getFullMethodName().equals(KEEP_ALIVE)) {
+            return Dismissal.AT_ONCE;
+        }
+        return client == ClientKind.GO ? Dismissal.BEFORE_RETRY : Dismissal.FAILING_RECONNECT;
     }
 
     @Override

@@ -105,14 +105,18 @@ final class Http2Exchange extends HttpExchange {
     }
 
     @Override
-    public void dismissClient() {
-        http2.dismiss(context, /* failReconnect= */ false);
+    public void dismissClient(Dismissal how) {
+        http2.dismiss(context, how);
+    }
+
+    @Override
+    public boolean hasAwaitedConnection() {
+        return http2.hasJustBecomeReady();
     }
 
     @Override
     void sendRefusal() {
-        http2.dismiss(
-                context, /* failReconnect= */ true); // First, so that the retry goes elsewhere.
+        dismissClient(Dismissal.FAILING_RECONNECT); // First, so that the retry goes elsewhere.
         reset(Http2Error.REFUSED_STREAM);
     }
 

@@ -38,6 +38,12 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     /** How long a dismissed client has to notice. It is generous, because no shutdown waits. */
     private static final long DISMISS_MILLIS = 2000;
 
+    /** etcd's Go client reopens a keep-alive stream after 500 ms, in the middle of the delay. */
+    private static final long LATE_DISMISSAL_MILLIS = 500 - ConnectionSteering.DELAY_MILLIS / 2;
+
+    /** A request that waited for the connection follows the SETTINGS' ACK within this time. */
+    private static final long JUST_READY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     final ReadGate readGate;
 
     private final FrameBatcher batcher;
@@ -50,6 +56,9 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
 
     /** The streams of the current read that were refused with a body, which needs a window. */
     private final List<Http2Stream> refusedStreams = new ArrayList<>();
+
+    private long settingsAckNanos = System.nanoTime() - JUST_READY_NANOS;
+    private boolean dismissalScheduled;
 
     private Http2Handler(
             Http2Codec codec,
@@ -221,14 +230,24 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     }
 
     /** See {@link HttpExchange#dismissClient}. */
-    void dismiss(ChannelHandlerContext context, boolean failReconnect) {
-        if (!connection().goAwaySent()) {
-            if (failReconnect) {
-                steering.failNextConnection(client.address, System.nanoTime());
-            }
-            gracefulShutdownTimeoutMillis(-1); // A backup or a watch on this connection goes on.
-            drain(context, DISMISS_MILLIS);
+    void dismiss(ChannelHandlerContext context, Dismissal how) {
+        if (connection().goAwaySent() || !context.channel().isActive()) {
+            return;
         }
+        if (how == Dismissal.BEFORE_RETRY && !dismissalScheduled) {
+            dismissalScheduled = true;
+            client.runAfter(LATE_DISMISSAL_MILLIS, () -> dismiss(context, Dismissal.AT_ONCE));
+            return;
+        }
+        if (how == Dismissal.FAILING_RECONNECT) {
+            steering.failNextConnection(client.address, System.nanoTime());
+        }
+        gracefulShutdownTimeoutMillis(-1); // A backup or a watch on this connection goes on.
+        drain(context, DISMISS_MILLIS);
+    }
+
+    boolean hasJustBecomeReady() {
+        return System.nanoTime() - settingsAckNanos < JUST_READY_NANOS;
     }
 
     private void sendGoAway(ChannelHandlerContext context, int lastStreamId) {
@@ -342,6 +361,11 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
                 }
             }
             return consumed;
+        }
+
+        @Override
+        public void onSettingsAckRead(ChannelHandlerContext context) {
+            settingsAckNanos = System.nanoTime();
         }
 
         @Override

@@ -152,7 +152,12 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     public void markShed() {}
 
     /** Tells an HTTP/2 client to send further requests on another connection. Open ones go on. */
-    public void dismissClient() {}
+    public void dismissClient(Dismissal how) {}
+
+    /** Returns whether the client has probably kept this request until its connection was ready. */
+    public boolean hasAwaitedConnection() {
+        return false;
+    }
 
     public final EventLoop eventLoop() {
         return connection.channel.eventLoop();

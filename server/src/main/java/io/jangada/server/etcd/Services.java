@@ -152,9 +152,9 @@ public final class Services {
         return callCounter;
     }
 
-    /** See {@link ReadinessGate#abortOpenCalls}. */
-    public void abortCallsThatReadTheStore() {
-        readinessGate.abortOpenCalls();
+    /** See {@link ReadinessGate#reviewOpenCalls}. */
+    public void reviewOpenCalls() {
+        readinessGate.reviewOpenCalls();
     }
 
     public RequestExecutor executor() {

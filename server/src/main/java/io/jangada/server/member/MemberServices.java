@@ -306,8 +306,8 @@ final class MemberServices implements AutoCloseable {
     }
 
     private void followReadiness() {
-        if (!replica.readiness().admitsCalls()) {
-            services.abortCallsThatReadTheStore();
+        if (replica.readiness().cannotServe()) {
+            services.reviewOpenCalls();
         }
         updateHealth();
     }

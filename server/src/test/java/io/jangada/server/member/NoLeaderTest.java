@@ -113,7 +113,7 @@ final class NoLeaderTest {
                 MaintenanceGrpc.newBlockingStub(member.channel())
                         .status(StatusRequest.getDefaultInstance());
         assertThat(status.getLeader()).isZero();
-        assertThat(status.getErrorsList()).containsExactly("etcdserver: no leader");
+        assertThat(status.getErrorsList()).startsWith("etcdserver: no leader");
     }
 
     /** The majority may have enabled authentication meanwhile. */

@@ -79,22 +79,8 @@ final class StalledApplyTest {
         members.forEach(TestMember::close);
     }
 
-    /** The callback of a read runs on the apply thread, unless the read is complete already. */
     private void stall(TestMember member) {
-        Thread test = Thread.currentThread();
-        CompletableFuture<Boolean> stalled;
-        do {
-            CompletableFuture<Boolean> attempt = new CompletableFuture<>();
-            member.replica()
-                    .read(_ -> {
-                        boolean onApplyThread = !Thread.currentThread().equals(test);
-                        attempt.complete(onApplyThread);
-                        if (onApplyThread) {
-                            resumed.join();
-                        }
-                    });
-            stalled = attempt;
-        } while (!stalled.join());
+        member.stallApply(resumed);
     }
 
     private void logInAsRoot() {

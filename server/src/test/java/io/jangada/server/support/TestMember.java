@@ -14,6 +14,7 @@ import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Node;
+import io.jangada.node.ReadOutcome;
 import io.jangada.node.Stop;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.MemberUrl;
@@ -42,6 +43,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -167,6 +169,26 @@ public final class TestMember implements AutoCloseable {
     /** Stops the Raft node alone, so that the member keeps its clients but cannot serve them. */
     public void closeNode() throws ReflectiveOperationException {
         ((Node<?>) field(member, "node")).close();
+    }
+
+    /** Blocks the apply thread, on which a read's callback runs unless the read is complete. */
+    public void stallApply(CompletableFuture<?> until) {
+        Thread test = Thread.currentThread();
+        CompletableFuture<Boolean> stalled;
+        do {
+            CompletableFuture<Boolean> attempt = new CompletableFuture<>();
+            replica()
+                    .read(outcome -> {
+                        boolean onApplyThread =
+                                outcome instanceof ReadOutcome.Ready
+                                        && !Thread.currentThread().equals(test);
+                        attempt.complete(onApplyThread);
+                        if (onApplyThread) {
+                            var _ = until.join();
+                        }
+                    });
+            stalled = attempt;
+        } while (!stalled.join());
     }
 
     public void awaitQuorumLost() {

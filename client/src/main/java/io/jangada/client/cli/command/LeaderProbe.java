@@ -14,7 +14,10 @@ import java.util.concurrent.CompletableFuture;
 /** Finds out, after a command has timed out, whether the cause is a cluster without a leader. */
 public final class LeaderProbe {
     private static final List<String> SERVER_TIMEOUTS =
-            List.of("etcdserver: no leader", "etcdserver: request timed out");
+            List.of(
+                    "etcdserver: no leader",
+                    "etcdserver: request timed out",
+                    "etcdserver: this member is behind");
 
     private LeaderProbe() {}
 

@@ -91,6 +91,10 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         if (ended) {
             return;
         }
+        if (isStuck() && call.clientKind().failsOver()) {
+            fail(EtcdError.BEHIND.exception());
+            return;
+        }
         Store store = executor.replica().store();
         Caller caller = call.callerOrNull();
         if (caller == null && executor.guard().isEnabled()) {
@@ -112,6 +116,21 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             checkAndRenew(user, renewal);
         }
         resumeReading();
+    }
+
+    /**
+     * Whether the leader has answered nothing for longer than an election, so that another member
+     * may reach it while the lease lasts. Clients repeat an overdue renewal twice a second.
+     */
+    private boolean isStuck() {
+        Renewal first = inFlight.peekFirst();
+        if (first == null) {
+            return false;
+        }
+        long now = System.nanoTime();
+        long silenceNanos = Math.min(now - first.arrivedNanos, now - answeredNanos);
+        return silenceNanos
+                >= Math.max(IN_ORDER_WAIT_NANOS, executor.replica().readiness().graceNanos());
     }
 
     /** Called on any thread. */

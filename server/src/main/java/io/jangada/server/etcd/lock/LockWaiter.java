@@ -303,6 +303,11 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
      */
     private void onStepFailed(Throwable refused) {
         Status error = Status.fromThrowable(refused);
+        boolean hasWritten = createRevision != 0 || (ownLease && lease != 0);
+        if (hasWritten && EtcdError.BEHIND.text().equals(error.getDescription())) {
+            fail(EtcdError.TIMED_OUT.exception()); // The client must not simply repeat the call.
+            return;
+        }
         fail(
                 error.getCode() == Status.Code.NOT_FOUND
                         ? Status.UNKNOWN
@@ -348,11 +353,16 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
 
     /**
      * A key that was first from the start holds the lock, and a retry of this call on another
-     * member may have told the client so. As in etcd, such a key stays.
+     * member may have told the client so. As in etcd, such a key stays. A member that is not ready
+     * may propose the deletion much later, when a retry has acquired the key.
      */
     private LockClaims.Withdrawal withdrawal() {
         boolean unshared = ownLease || executor.replica().memberView().members().all().size() == 1;
+        boolean ready = executor.replica().readiness().current().isReady();
         return new LockClaims.Withdrawal(
-                key, keysUnder(name), createRevision, !sharesKey && (waited || unshared));
+                key,
+                keysUnder(name),
+                createRevision,
+                !sharesKey && ((waited && ready) || unshared));
     }
 }

@@ -70,6 +70,13 @@ final class AbortableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
     }
 
+    /** Hands the service a request as if the client had sent it, unless the call has ended. */
+    void inject(Q request) {
+        if (!finished) {
+            service.onMessage(request);
+        }
+    }
+
     private void finish() {
         finished = true;
         Future<?> pending = timer;

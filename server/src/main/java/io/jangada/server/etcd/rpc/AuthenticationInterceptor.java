@@ -53,6 +53,9 @@ public record AuthenticationInterceptor(
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final String BEARER = "Bearer ";
 
+    /** The attachment of a login whose client already has a token, which may be invalid. */
+    public record PresentedToken(String text) {}
+
     /** The key under which a TLS session keeps its client's name, which is costly to parse. */
     private static final String COMMON_NAME = "io.jangada.commonName";
 
@@ -87,6 +90,9 @@ public record AuthenticationInterceptor(
         }
         if (token != null) {
             context.setCallerSource(() -> tokens.caller(token));
+            if (call.getMethodDescriptor().getFullMethodName().equals(LocalFallback.LOGIN)) {
+                context.attach(new PresentedToken(token));
+            }
             if (auth.get().isEnabled()
                     && tokens.caller(token) == null
                     && tokens.isAheadOfApplied(token)

@@ -3,7 +3,6 @@ package io.jangada.server.etcd.rpc;
 import io.jangada.database.DatabaseResultCodec;
 import io.jangada.frontend.admission.ProposalQueue;
 import io.jangada.frontend.call.CallContext;
-import io.jangada.frontend.call.ClientKind;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.StateMemory;
 import io.jangada.frontend.memory.StateMemory.Growth;
@@ -84,7 +83,7 @@ final class Proposal {
     void fail(EtcdError error) {
         boolean tryElsewhere =
                 error == EtcdError.NO_SPACE
-                        && call.clientKind() != ClientKind.OTHER
+                        && call.clientKind().isBalancedByGrpc()
                         && replica.readiness().isFullFollower();
         onError.accept((tryElsewhere ? EtcdError.BEHIND : error).exception());
     }

@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.rpc;
 
+import io.grpc.ForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -15,9 +16,9 @@ import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ServerReadiness;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -25,13 +26,13 @@ import java.util.concurrent.TimeUnit;
 /**
  * Keeps calls away from a member that cannot serve, whose store, users and member list may be
  * empty, old or wrong. A call waits while the member is about to serve, and otherwise ends with
- * {@link EtcdError#BEHIND}, which makes clients move on. Long-lived calls end when the member stops
- * serving. The calls that an operator needs pass.
+ * {@link EtcdError#BEHIND}, which makes clients move on. The calls that an operator needs pass. If
+ * the store can still be read, {@link ClientSteering} decides. {@link OpenCallMonitor} ends the
+ * long-lived calls.
  */
 public final class ReadinessGate implements ServerInterceptor {
     private static final System.Logger LOG = System.getLogger(ReadinessGate.class.getName());
     private static final String STATUS = "etcdserverpb.Maintenance/Status";
-    private static final String WATCH = "etcdserverpb.Watch/Watch";
 
     /** Health and reflection, which read no replicated state. */
     private static final String GRPC_SERVICES = "grpc.";
@@ -50,7 +51,7 @@ public final class ReadinessGate implements ServerInterceptor {
 
     private static final long LOCAL_LOAD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private enum Decision {
+    enum Decision {
         START,
         HOLD,
         REJECT
@@ -59,15 +60,16 @@ public final class ReadinessGate implements ServerInterceptor {
     private final Replica replica;
     private final ServerReadiness readiness;
     private final LocalFallback fallback;
+    private final ClientSteering steering;
+    private final OpenCallMonitor openCalls;
     private final Semaphore holdPermits = new Semaphore(HELD_CALLS_MAX);
-
-    /** Each aborts one long-lived call, and leaves the set when that call ends. */
-    private final Set<Runnable> openCalls = ConcurrentHashMap.newKeySet();
 
     public ReadinessGate(Replica replica) {
         this.replica = replica;
         this.readiness = replica.readiness();
         this.fallback = new LocalFallback(replica);
+        this.steering = new ClientSteering(replica);
+        this.openCalls = new OpenCallMonitor(replica);
     }
 
     /** Returns whether a member serves the call in every state. */
@@ -81,43 +83,98 @@ public final class ReadinessGate implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        Decision decision = readiness.current().isReady() ? Decision.START : decide(call, 0);
-        if (decision == Decision.START) {
+        if (readiness.current().isReady()) {
             return start(call, metadata, next);
         }
-        if (decision == Decision.REJECT || !holdPermits.tryAcquire()) {
-            return EtcdError.reject(call, rejection(call, CallContext.current()));
+        UndecidedCall<Q, A> undecided = new UndecidedCall<>(call, metadata, next);
+        String method = call.getMethodDescriptor().getFullMethodName();
+        if (readiness.admitsCalls() && steering.needsRequest(method, CallContext.current())) {
+            call.request(1);
+        } else {
+            undecided.proceed(null);
         }
-        HeldCall<Q> held = new HeldCall<>(call);
-        hold(call, held, System.nanoTime(), () -> held.resume(() -> start(call, metadata, next)));
-        return held;
+        return undecided;
     }
 
-    private void hold(ServerCall<?, ?> call, HeldCall<?> held, long startNanos, Runnable resume) {
-        CallContext context = CallContext.current();
-        Runnable poll =
-                () -> {
-                    Decision decision =
-                            context.hasEnded()
-                                    ? Decision.REJECT
-                                    : decide(call, System.nanoTime() - startNanos);
-                    if (decision == Decision.HOLD) {
-                        hold(call, held, startNanos, resume);
-                        return;
-                    }
-                    holdPermits.release();
-                    if (decision == Decision.START) {
-                        resume.run();
-                    } else {
-                        held.reject(rejection(call, context));
-                    }
-                };
-        int heldCalls = HELD_CALLS_MAX - holdPermits.availablePermits();
-        long delayMillis = Math.max(POLL_MILLIS, heldCalls / POLLS_PER_MILLI_MAX);
-        Future<?> _ = context.schedule(poll, delayMillis, TimeUnit.MILLISECONDS);
+    /** A call that has arrived while the member was not ready. Owned by its event loop. */
+    private final class UndecidedCall<Q, A> extends ForwardingServerCallListener<Q> {
+        private final ServerCall<Q, A> call;
+        private final Metadata metadata;
+        private final ServerCallHandler<Q, A> next;
+        private final HeldCall<Q> held;
+        private final CallContext context = CallContext.current();
+        private final long startNanos = System.nanoTime();
+        private boolean proceeding;
+
+        UndecidedCall(ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
+            this.call = call;
+            this.metadata = metadata;
+            this.next = next;
+            this.held = new HeldCall<>(call);
+        }
+
+        @Override
+        protected ServerCall.Listener<Q> delegate() {
+            return held;
+        }
+
+        @Override
+        public void onMessage(Q request) {
+            super.onMessage(request);
+            proceed(request);
+        }
+
+        @Override
+        public void onHalfClose() {
+            super.onHalfClose();
+            proceed(null);
+        }
+
+        void proceed(@Nullable Q request) {
+            if (proceeding) {
+                return;
+            }
+            proceeding = true;
+            Decision decision = decide(call, metadata, request, 0);
+            if (decision != Decision.HOLD) {
+                conclude(decision);
+            } else if (holdPermits.tryAcquire()) {
+                hold(request);
+            } else {
+                conclude(readiness.admitsCalls() ? Decision.START : Decision.REJECT);
+            }
+        }
+
+        private void hold(@Nullable Q request) {
+            int heldCalls = HELD_CALLS_MAX - holdPermits.availablePermits();
+            long delayMillis = Math.max(POLL_MILLIS, heldCalls / POLLS_PER_MILLI_MAX);
+            Future<?> _ = context.schedule(() -> poll(request), delayMillis, TimeUnit.MILLISECONDS);
+        }
+
+        private void poll(@Nullable Q request) {
+            Decision decision =
+                    context.hasEnded()
+                            ? Decision.REJECT
+                            : decide(call, metadata, request, System.nanoTime() - startNanos);
+            if (decision == Decision.HOLD) {
+                hold(request);
+            } else {
+                holdPermits.release();
+                conclude(decision);
+            }
+        }
+
+        private void conclude(Decision decision) {
+            if (decision == Decision.START) {
+                held.resume(() -> start(call, metadata, next));
+            } else {
+                held.reject(rejection(call, context));
+            }
+        }
     }
 
-    private Decision decide(ServerCall<?, ?> call, long heldNanos) {
+    private Decision decide(
+            ServerCall<?, ?> call, Metadata metadata, @Nullable Object request, long heldNanos) {
         String method = call.getMethodDescriptor().getFullMethodName();
         CallContext context = CallContext.current();
         // Read first, or a member that becomes ready meanwhile would reject the call.
@@ -127,14 +184,9 @@ public final class ReadinessGate implements ServerInterceptor {
             return Decision.START;
         }
         if (readiness.admitsCalls()) {
-            // A lagging node rejects reads and writes itself, but a watch would just stay silent.
-            boolean movesOn =
-                    cause == Cause.BEHIND
-                            && method.equals(WATCH)
-                            && context.clientKind() != ClientKind.OTHER;
-            return movesOn ? Decision.REJECT : Decision.START;
+            return steering.decide(method, metadata, request, context);
         }
-        if (isBackupOfCorruptStore(method)) {
+        if (openCalls.isBackupOfCorruptStore(method)) {
             return Decision.REJECT;
         }
         Readiness local = fallback.prepare(method, context);
@@ -161,15 +213,14 @@ public final class ReadinessGate implements ServerInterceptor {
      */
     private Status rejection(ServerCall<?, ?> call, CallContext context) {
         String method = call.getMethodDescriptor().getFullMethodName();
-        EtcdError error = error();
-        Status status = error.status();
+        EtcdError error = error(replica);
         Readiness state = readiness.current();
         if (error != EtcdError.BEHIND || !LocalFallback.isBackupOrHash(method) || state.isReady()) {
-            return status;
+            return refusal(replica);
         }
         Readiness local = fallback.prepare(method, context);
         String reason = local.cause() == Cause.UNVERIFIED ? withAdvice(local) : state.reason();
-        return status.withDescription(error.text() + ": " + reason);
+        return error.status().withDescription(error.text() + ": " + reason);
     }
 
     private static String withAdvice(Readiness unverified) {
@@ -178,50 +229,30 @@ public final class ReadinessGate implements ServerInterceptor {
                 + " newest log";
     }
 
-    private boolean isBackupOfCorruptStore(String method) {
-        StoreTrust trust = replica.trust();
-        return method.equals(LocalFallback.BACKUP)
-                && trust != StoreTrust.TRUSTED
-                && trust != StoreTrust.UNCHECKED;
-    }
-
     private <Q, A> ServerCall.Listener<Q> start(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        if (!isLongLived(call.getMethodDescriptor()) || isAlwaysServed(call)) {
-            return next.startCall(call, metadata);
-        }
-        String method = call.getMethodDescriptor().getFullMethodName();
-        AbortableCall<Q, A> abortable = new AbortableCall<>(call);
-        CallContext context = CallContext.current();
-        Runnable review =
-                () -> {
-                    // A backup reads a fixed image, which only the alarm discredits.
-                    if (method.equals(LocalFallback.BACKUP)
-                            ? isBackupOfCorruptStore(method)
-                            : !readiness.admitsCalls()) {
-                        context.execute(() -> abortable.abort(error().status()));
-                    }
-                };
-        CompletableFuture<Void> registration = new CompletableFuture<>();
-        CompletableFuture<?> _ = registration.whenComplete((_, _) -> openCalls.remove(review));
-        openCalls.add(review);
-        review.run(); // The state may have changed just before the call was in the set.
-        return abortable.start(metadata, next, registration);
+        return OpenCallMonitor.isLongLived(call.getMethodDescriptor()) && !isAlwaysServed(call)
+                ? openCalls.start(call, metadata, next)
+                : next.startCall(call, metadata);
     }
 
     /** Ends the open calls that this member can no longer serve. Any thread may call this. */
-    public void abortOpenCalls() {
-        openCalls.forEach(Runnable::run);
+    public void reviewOpenCalls() {
+        openCalls.review();
     }
 
     /** A dispute is not retriable. In any other state, the client should try another member. */
-    private EtcdError error() {
+    private static EtcdError error(Replica replica) {
         return replica.trust() == StoreTrust.DISPUTED ? EtcdError.CORRUPT : EtcdError.BEHIND;
     }
 
-    private static boolean isLongLived(MethodDescriptor<?, ?> method) {
-        return method.getType() != MethodDescriptor.MethodType.UNARY
-                || RequireLeaderGate.LONG_LIVED_METHODS.contains(method.getFullMethodName());
+    /** A running member that has lost its leader says so, because the others may have too. */
+    static Status refusal(Replica replica) {
+        EtcdError error = error(replica);
+        Readiness state = replica.readiness().current();
+        return state.cause() == Cause.NO_LEADER && replica.readiness().admitsCalls()
+                ? error.status().withDescription(error.text() + ": " + state.reason())
+                : error.status();
     }
 
     private static boolean resolvesAlarm(ServerCall<?, ?> call) {

@@ -52,10 +52,14 @@ public final class RequireLeaderGate implements ServerInterceptor {
         this.electionTimeoutNanos = electionTimeout.toNanos();
     }
 
+    static boolean requiresLeader(Metadata metadata) {
+        return "true".equals(metadata.get(HAS_LEADER));
+    }
+
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        if (!"true".equals(metadata.get(HAS_LEADER))) {
+        if (!requiresLeader(metadata)) {
             return next.startCall(call, metadata);
         }
         if (replica.leader() == null) {

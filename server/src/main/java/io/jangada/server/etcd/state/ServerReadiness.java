@@ -19,12 +19,23 @@ public final class ServerReadiness {
     /** An election with one split vote, or a short catch-up, usually ends within this many. */
     private static final int GRACE_ELECTION_TIMEOUTS = 3;
 
-    private record Observation(Cause cause, long causeNanos, boolean hasLeader, long leaderNanos) {}
+    /** A member notices a lost leader within two more, so its clients have left after five. */
+    private static final int FAILOVER_ELECTION_TIMEOUTS = 2;
+
+    /** Each time is when the value before it last changed. */
+    private record Observation(
+            Cause cause,
+            long causeNanos,
+            boolean hasLeader,
+            long leaderNanos,
+            boolean ready,
+            long readyNanos) {}
 
     private final Node<?> node;
     private final Supplier<StoreTrust> trust;
     private final SnapshotLoadProgress load;
     private final BooleanSupplier connectedToQuorum;
+    private final long electionTimeoutNanos;
     private final long graceNanos;
     private final Clock clock;
     private final StartupProgress startup = new StartupProgress();
@@ -42,9 +53,10 @@ public final class ServerReadiness {
         this.trust = trust;
         this.load = load;
         this.connectedToQuorum = connectedToQuorum;
+        this.electionTimeoutNanos = electionTimeout.toNanos();
         this.graceNanos = GRACE_ELECTION_TIMEOUTS * electionTimeout.toNanos();
         long now = clock.now();
-        this.last = new Observation(Cause.NONE, now, true, now);
+        this.last = new Observation(Cause.NONE, now, true, now, true, now);
     }
 
     public Readiness current() {
@@ -65,22 +77,41 @@ public final class ServerReadiness {
     }
 
     /**
-     * Whether calls reach their services. As in etcd, a member that has caught up once goes on with
-     * watches and serializable reads while it has no leader or lags.
+     * Whether the store can be read. As in etcd, a member that has caught up once goes on with
+     * serializable reads while it has no leader, lags or is stalled.
      */
     public boolean admitsCalls() {
         return hasUsableState(node.readiness()) && trust.get() == StoreTrust.TRUSTED;
     }
 
     private boolean hasUsableState(Readiness state) {
+        Cause cause = state.cause();
         return state.isReady()
-                || ((state.cause() == Cause.NO_LEADER || state.cause() == Cause.BEHIND)
+                || ((cause == Cause.NO_LEADER || cause == Cause.BEHIND || cause == Cause.STALLED)
                         && node.hasCaughtUp());
     }
 
-    /** Whether this member rejects writes at once, so that clients are better off elsewhere. */
+    /** Whether clients are better off on another member, at least for their writes. */
     public boolean turnsClientsAway() {
-        return !admitsCalls() || node.readiness().cause() == Cause.BEHIND || isFullFollower();
+        return cannotServe() || isFullFollower();
+    }
+
+    /** Whether this member is not ready, for another reason than a short election. */
+    public boolean cannotServe() {
+        Cause cause = current().cause();
+        return cause != Cause.NONE
+                && (cause != Cause.NO_LEADER || !admitsCalls() || hasOutlastedElection());
+    }
+
+    /** Whether this member has been not ready for longer than an ordinary election takes. */
+    public boolean hasOutlastedElection() {
+        return unreadyNanos() >= FAILOVER_ELECTION_TIMEOUTS * electionTimeoutNanos;
+    }
+
+    /** For how long {@link #observe} has found this member not ready; 0 if it is ready. */
+    public long unreadyNanos() {
+        Observation seen = last;
+        return seen.ready() || current().isReady() ? 0 : clock.now() - seen.readyNanos();
     }
 
     /** Whether this member's disk is full while another leads, which has room if any member has. */
@@ -103,7 +134,9 @@ public final class ServerReadiness {
                         state.cause(),
                         state.cause() == before.cause() ? before.causeNanos() : now,
                         hasLeader,
-                        hasLeader == before.hasLeader() ? before.leaderNanos() : now);
+                        hasLeader == before.hasLeader() ? before.leaderNanos() : now,
+                        state.isReady(),
+                        state.isReady() == before.ready() ? before.readyNanos() : now);
         boolean waits =
                 state.isReady()
                         ? node.isBusy()
@@ -125,6 +158,10 @@ public final class ServerReadiness {
      */
     public boolean isOverloaded() {
         return node.isBusy() && !turnsClientsAway();
+    }
+
+    public long electionTimeoutNanos() {
+        return electionTimeoutNanos;
     }
 
     /** How long a state that usually passes by itself is expected to last at most. */

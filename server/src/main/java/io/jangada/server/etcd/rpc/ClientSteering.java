@@ -1,0 +1,113 @@
+package io.jangada.server.etcd.rpc;
+
+import io.grpc.Metadata;
+import io.jangada.api.etcdserverpb.MemberListRequest;
+import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.api.etcdserverpb.WatchRequest;
+import io.jangada.api.jangadapb.KeyListRequest;
+import io.jangada.api.jangadapb.KeyUsageRequest;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ClientKind;
+import io.jangada.server.etcd.rpc.ReadinessGate.Decision;
+import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.etcd.state.ServerReadiness;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Set;
+
+/**
+ * Decides which new calls a member sends to the other members while it is not ready, although its
+ * store can be read. It serves what needs no leader.
+ *
+ * <p>It sends away only clients that {@linkplain ClientKind#failsOver fail over}. Another client
+ * may repeat a refused call on the same member at once, and leave only after a timeout, as Patroni
+ * does. Thread-safe.
+ */
+final class ClientSteering {
+    static final String WATCH = "etcdserverpb.Watch/Watch";
+    static final String KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
+
+    /** Besides these, {@link LocalFallback} serves logins, backups and hashes without a leader. */
+    private static final Set<String> LOCAL_METHODS =
+            Set.of("etcdserverpb.Lease/LeaseLeases", "jangadapb.Activity/Top", LocalFallback.LOGIN);
+
+    private static final Set<String> DECIDED_BY_REQUEST =
+            Set.of(
+                    "etcdserverpb.KV/Range",
+                    "etcdserverpb.KV/RangeStream",
+                    "etcdserverpb.KV/Txn",
+                    "etcdserverpb.Cluster/MemberList",
+                    "jangadapb.Keys/List",
+                    "jangadapb.Keys/Usage",
+                    WATCH);
+
+    private final Replica replica;
+    private final ServerReadiness readiness;
+    private final ReturningWatches returningWatches = new ReturningWatches();
+
+    ClientSteering(Replica replica) {
+        this.replica = replica;
+        this.readiness = replica.readiness();
+    }
+
+    /** Returns whether {@link #decide} needs the call's first request. */
+    boolean needsRequest(String method, CallContext call) {
+        return call.clientKind().failsOver() && DECIDED_BY_REQUEST.contains(method);
+    }
+
+    /**
+     * @param request the call's first request, if it has one and that is {@linkplain #needsRequest
+     *     needed}
+     */
+    Decision decide(String method, Metadata metadata, @Nullable Object request, CallContext call) {
+        boolean requiresLeader = RequireLeaderGate.requiresLeader(metadata);
+        boolean hasLeader = replica.leader() != null;
+        if (!call.clientKind().failsOver()
+                || (isLocal(method, request) && (hasLeader || !requiresLeader))
+                // The leader renews a lease without this member's log and store.
+                || (method.equals(KEEP_ALIVE) && hasLeader)) {
+            return Decision.START;
+        }
+        if (readiness.cannotServe()) {
+            return request instanceof WatchRequest watch
+                            && hasNoOtherMember(watch, requiresLeader, call)
+                    ? Decision.START
+                    : Decision.REJECT;
+        }
+        // The node would keep the call until its timeout, but a held call can still be sent away.
+        // Most elections are over sooner, and their calls need not be polled.
+        boolean mayBeCutOff = readiness.unreadyNanos() >= readiness.electionTimeoutNanos() / 2;
+        return mayBeCutOff && !requiresLeader && !method.equals(WATCH)
+                ? Decision.HOLD
+                : Decision.START;
+    }
+
+    private static boolean isLocal(String method, @Nullable Object request) {
+        return switch (request) {
+            case null -> LOCAL_METHODS.contains(method) || LocalFallback.isBackupOrHash(method);
+            case RangeRequest range -> range.getSerializable();
+            case TxnRequest txn -> RequestMapper.isSerializable(txn);
+            case MemberListRequest list -> !list.getLinearizable();
+            case KeyListRequest keys -> keys.getSerializable();
+            case KeyUsageRequest usage -> usage.getSerializable();
+            default -> false;
+        };
+    }
+
+    /**
+     * A client without another member gets what etcd gives it: this member's history, or "no
+     * leader" if it requires one. The Go client hides every other error from its application. Java
+     * clients always seem to wait for their connection, so they get no answer that ends a watch.
+     */
+    private boolean hasNoOtherMember(WatchRequest watch, boolean requiresLeader, CallContext call) {
+        return replica.leader() == null
+                && (call.clientKind() == ClientKind.GO || !requiresLeader)
+                && returningWatches.onArrival(
+                        call.clientAddress(),
+                        watch,
+                        call.hasAwaitedConnection(),
+                        System.nanoTime());
+    }
+}

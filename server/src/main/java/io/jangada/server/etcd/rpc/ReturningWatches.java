@@ -1,0 +1,49 @@
+package io.jangada.server.etcd.rpc;
+
+import io.jangada.api.etcdserverpb.WatchRequest;
+
+import java.net.InetAddress;
+import java.util.LinkedHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Recognizes a watch that is sent away and keeps coming back, because no other endpoint of its
+ * client serves it. A client has no identity across connections, so this takes the same request
+ * from the same address, which has waited for its connection each time. Thread-safe.
+ */
+final class ReturningWatches {
+    /** About a second of the Go client's attempts. Several keep a coincidence unlikely. */
+    static final int ARRIVALS = 4;
+
+    /** Beyond this many watches, the one that has stayed away longest is forgotten. */
+    static final int WATCHES_MAX = 4096;
+
+    /** Longer than gRPC's first backoff after a failed connection, and the delay of the next. */
+    static final long ABSENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+
+    private record Id(InetAddress client, int requestHash) {}
+
+    private record Arrivals(int count, long lastNanos) {}
+
+    private final LinkedHashMap<Id, Arrivals> watches = new LinkedHashMap<>();
+
+    /** Counts an attempt, and returns whether the watch has come often enough in a row. */
+    synchronized boolean onArrival(
+            InetAddress client, WatchRequest request, boolean awaitedConnection, long nowNanos) {
+        Id id = new Id(client, request.hashCode());
+        Arrivals before = watches.remove(id);
+        if (!awaitedConnection) {
+            return false;
+        }
+        boolean inRow = before != null && nowNanos - before.lastNanos() <= ABSENCE_NANOS_MAX;
+        int count = before != null && inRow ? before.count() + 1 : 1;
+        if (count == ARRIVALS) {
+            return true;
+        }
+        if (watches.size() == WATCHES_MAX) {
+            var _ = watches.pollFirstEntry();
+        }
+        watches.put(id, new Arrivals(count, nowNanos));
+        return false;
+    }
+}
