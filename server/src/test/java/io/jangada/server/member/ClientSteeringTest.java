@@ -6,6 +6,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.MessageLite;
 
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -108,7 +110,7 @@ final class ClientSteeringTest {
     }
 
     private static RecordedStream<WatchResponse> watch(
-            ManagedChannel channel, long from, boolean requireLeader) {
+            Channel channel, long from, boolean requireLeader) {
         RecordedStream<WatchResponse> stream = new RecordedStream<>();
         var create = WatchCreateRequest.newBuilder().setKey(KEY).setStartRevision(from);
         WatchGrpc.newStub(channel)
@@ -238,6 +240,18 @@ final class ClientSteeringTest {
         assertThat(withToken.authenticate(login).getToken()).isEqualTo(token);
         var alice = AuthenticateRequest.newBuilder().setName("alice").setPassword("alice").build();
         assertThat(withToken.authenticate(alice).getToken()).startsWith("local:");
+
+        // After a login, the connection is no longer new.
+        Await.until(() -> {
+            Channel channel =
+                    ClientInterceptors.intercept(
+                            auth.getChannel(),
+                            MetadataUtils.newAttachHeadersInterceptor(header("token", token)));
+            var _ = withToken.authenticate(login);
+            long loginNanos = System.nanoTime();
+            Await.until(() -> System.nanoTime() - loginNanos > TimeUnit.MILLISECONDS.toNanos(30));
+            return watch(channel, 0, true).awaitError().equals("etcdserver: no leader");
+        });
     }
 
     @Test

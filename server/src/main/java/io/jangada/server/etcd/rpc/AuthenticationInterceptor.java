@@ -216,7 +216,7 @@ public record AuthenticationInterceptor(
         }
     }
 
-    private static @Nullable String token(Metadata metadata) {
+    static @Nullable String token(Metadata metadata) {
         String token = metadata.get(TOKEN);
         if (token != null) {
             return token;

@@ -10,11 +10,13 @@ import io.jangada.api.jangadapb.KeyUsageRequest;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ClientKind;
 import io.jangada.server.etcd.rpc.ReadinessGate.Decision;
+import io.jangada.server.etcd.state.LocalTokens;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ServerReadiness;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -71,8 +73,7 @@ final class ClientSteering {
             return Decision.START;
         }
         if (readiness.cannotServe()) {
-            return request instanceof WatchRequest watch
-                            && hasNoOtherMember(watch, requiresLeader, call)
+            return request instanceof WatchRequest watch && hasNoOtherMember(watch, metadata, call)
                     ? Decision.START
                     : Decision.REJECT;
         }
@@ -101,13 +102,18 @@ final class ClientSteering {
      * leader" if it requires one. The Go client hides every other error from its application. Java
      * clients always seem to wait for their connection, so they get no answer that ends a watch.
      */
-    private boolean hasNoOtherMember(WatchRequest watch, boolean requiresLeader, CallContext call) {
-        return replica.leader() == null
-                && (call.clientKind() == ClientKind.GO || !requiresLeader)
-                && returningWatches.onArrival(
-                        call.clientAddress(),
-                        watch,
-                        call.hasAwaitedConnection(),
-                        System.nanoTime());
+    private boolean hasNoOtherMember(WatchRequest watch, Metadata metadata, CallContext call) {
+        boolean isGo = call.clientKind() == ClientKind.GO;
+        if (replica.leader() != null || (!isGo && RequireLeaderGate.requiresLeader(metadata))) {
+            return false;
+        }
+        // The Go client logs in before each stream, so its login does the waiting. Another member
+        // would have given it a new token.
+        String token = isGo ? AuthenticationInterceptor.token(metadata) : null;
+        String login = token == null || LocalTokens.isLocal(token) ? "" : token;
+        return returningWatches.onArrival(
+                new ReturningWatches.Id(call.clientAddress(), Objects.hash(watch, login)),
+                token != null || call.hasAwaitedConnection(),
+                System.nanoTime());
     }
 }

@@ -1,7 +1,5 @@
 package io.jangada.server.etcd.rpc;
 
-import io.jangada.api.etcdserverpb.WatchRequest;
-
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.concurrent.TimeUnit;
@@ -21,16 +19,14 @@ final class ReturningWatches {
     /** Longer than gRPC's first backoff after a failed connection, and the delay of the next. */
     static final long ABSENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
-    private record Id(InetAddress client, int requestHash) {}
+    record Id(InetAddress client, int requestHash) {}
 
     private record Arrivals(int count, long lastNanos) {}
 
     private final LinkedHashMap<Id, Arrivals> watches = new LinkedHashMap<>();
 
     /** Counts an attempt, and returns whether the watch has come often enough in a row. */
-    synchronized boolean onArrival(
-            InetAddress client, WatchRequest request, boolean awaitedConnection, long nowNanos) {
-        Id id = new Id(client, request.hashCode());
+    synchronized boolean onArrival(Id id, boolean awaitedConnection, long nowNanos) {
         Arrivals before = watches.remove(id);
         if (!awaitedConnection) {
             return false;

@@ -2,9 +2,6 @@ package io.jangada.server.etcd.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.api.etcdserverpb.WatchCreateRequest;
-import io.jangada.api.etcdserverpb.WatchRequest;
-
 import org.junit.jupiter.api.Test;
 
 import java.net.InetAddress;
@@ -15,38 +12,40 @@ final class ReturningWatchesTest {
 
     private final ReturningWatches watches = new ReturningWatches();
 
-    private static WatchRequest from(long revision) {
-        return WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder().setStartRevision(revision))
-                .build();
+    private static ReturningWatches.Id id(int request) {
+        return new ReturningWatches.Id(CLIENT, request);
     }
 
     private void arriveAllButOnce() {
         for (int i = 1; i < ReturningWatches.ARRIVALS; i++) {
-            assertThat(watches.onArrival(CLIENT, from(0), true, 0)).isFalse();
+            assertThat(watches.onArrival(id(0), true, 0)).isFalse();
         }
     }
 
     @Test
     void recognizesOnlyTheSameWatchOfTheSameAddress() {
         arriveAllButOnce();
-        assertThat(watches.onArrival(CLIENT, from(1), true, 0)).isFalse();
-        assertThat(watches.onArrival(InetAddress.ofLiteral("127.0.0.2"), from(0), true, 0))
+        assertThat(watches.onArrival(id(1), true, 0)).isFalse();
+        assertThat(
+                        watches.onArrival(
+                                new ReturningWatches.Id(InetAddress.ofLiteral("127.0.0.2"), 0),
+                                true,
+                                0))
                 .isFalse();
-        assertThat(watches.onArrival(CLIENT, from(0), true, 0)).isTrue();
+        assertThat(watches.onArrival(id(0), true, 0)).isTrue();
     }
 
     @Test
     void startsAgainIfTheWatchDidNotWaitForItsConnection() {
         arriveAllButOnce();
-        assertThat(watches.onArrival(CLIENT, from(0), false, 0)).isFalse();
+        assertThat(watches.onArrival(id(0), false, 0)).isFalse();
         arriveAllButOnce();
     }
 
     @Test
     void forgetsAWatchThatStaysAway() {
         arriveAllButOnce();
-        assertThat(watches.onArrival(CLIENT, from(0), true, ReturningWatches.ABSENCE_NANOS_MAX + 1))
+        assertThat(watches.onArrival(id(0), true, ReturningWatches.ABSENCE_NANOS_MAX + 1))
                 .isFalse();
     }
 
@@ -54,7 +53,7 @@ final class ReturningWatchesTest {
     void forgetsTheOldestWatchAtItsLimit() {
         arriveAllButOnce();
         IntStream.rangeClosed(1, ReturningWatches.WATCHES_MAX)
-                .forEach(other -> watches.onArrival(CLIENT, from(other), true, 0));
-        assertThat(watches.onArrival(CLIENT, from(0), true, 0)).isFalse();
+                .forEach(other -> watches.onArrival(id(other), true, 0));
+        assertThat(watches.onArrival(id(0), true, 0)).isFalse();
     }
 }
