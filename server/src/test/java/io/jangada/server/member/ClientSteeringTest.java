@@ -222,36 +222,44 @@ final class ClientSteeringTest {
     }
 
     @Test
-    void loginWithoutQuorumKeepsAValidToken() throws Exception {
+    void loginWithoutQuorumServesSerializableReadsAndEndsAWatch() throws Exception {
         TestMember member = start(2);
         member.enableAuth();
-        var auth = AuthGrpc.newBlockingStub(connect(member, GO));
-        var login = AuthenticateRequest.newBuilder().setName("root").setPassword("secret").build();
-        String token = auth.authenticate(login).getToken();
         try (Client root = member.client().user("root", "secret").build()) {
-            root.users().add("alice", "alice");
+            root.users().add("alice", "secret");
         }
         members.removeLast().close();
         member.awaitQuorumLost();
+        Await.until(() -> member.replica().readiness().cannotServe());
 
-        var withToken =
-                auth.withInterceptors(
-                        MetadataUtils.newAttachHeadersInterceptor(header("token", token)));
-        assertThat(withToken.authenticate(login).getToken()).isEqualTo(token);
-        var alice = AuthenticateRequest.newBuilder().setName("alice").setPassword("alice").build();
-        assertThat(withToken.authenticate(alice).getToken()).startsWith("local:");
-
-        // After a login, the connection is no longer new.
+        assertThat(read(logIn(member, "alice")).getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
+        Channel root = logIn(member, "root");
+        assertThat(read(root).getCode()).isEqualTo(Status.Code.OK);
         Await.until(() -> {
-            Channel channel =
-                    ClientInterceptors.intercept(
-                            auth.getChannel(),
-                            MetadataUtils.newAttachHeadersInterceptor(header("token", token)));
-            var _ = withToken.authenticate(login);
-            long loginNanos = System.nanoTime();
-            Await.until(() -> System.nanoTime() - loginNanos > TimeUnit.MILLISECONDS.toNanos(30));
-            return watch(channel, 0, true).awaitError().equals("etcdserver: no leader");
+            var _ = read(root); // Like a login, this waits for the connection instead of the watch.
+            long readNanos = System.nanoTime();
+            Await.until(() -> System.nanoTime() - readNanos > TimeUnit.MILLISECONDS.toNanos(30));
+            return watch(root, 0, true).awaitError().equals("etcdserver: no leader");
         });
+    }
+
+    private static Status read(Channel channel) {
+        return RawCalls.grpc(channel, "etcdserverpb.KV/Range", new Metadata(), LOCAL).join();
+    }
+
+    /** Logs in as the Go client does before a stream that requires a leader. */
+    private Channel logIn(TestMember member, String user) {
+        ManagedChannel channel = connect(member, GO);
+        var login = AuthenticateRequest.newBuilder().setName(user).setPassword("secret").build();
+        String token =
+                AuthGrpc.newBlockingStub(channel)
+                        .withInterceptors(
+                                MetadataUtils.newAttachHeadersInterceptor(
+                                        header("hasleader", "true")))
+                        .authenticate(login)
+                        .getToken();
+        return ClientInterceptors.intercept(
+                channel, MetadataUtils.newAttachHeadersInterceptor(header("token", token)));
     }
 
     @Test

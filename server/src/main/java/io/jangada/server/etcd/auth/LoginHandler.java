@@ -8,10 +8,8 @@ import io.jangada.api.etcdserverpb.AuthenticateResponse;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.log.UserText;
 import io.jangada.kv.auth.AuthStore;
-import io.jangada.kv.auth.Caller;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
-import io.jangada.server.etcd.rpc.AuthenticationInterceptor.PresentedToken;
 import io.jangada.server.etcd.rpc.LocalFallback;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.AuthTokens;
@@ -131,14 +129,8 @@ final class LoginHandler {
                 boolean certain = read != null || executor.replica().readiness().isQuorumLost();
                 throw certain ? refusal : EtcdError.BEHIND.exception();
             }
-            if (read == null
-                    && call.attachment() instanceof PresentedToken(String token)
-                    && new Caller(user, state.revision()).equals(call.callerOrNull())) {
-                // The Go client logs in for each stream. A local token would end its reads.
-                respond(token);
-            } else if (read == null
-                    || (tokens.jwt() == null && executor.replica().node().isDiskFull())) {
-                // A simple token is a log entry, which a member with a full disk cannot propose.
+            // A simple token is a log entry, which a member with a full disk cannot propose.
+            if (read == null || (tokens.jwt() == null && executor.replica().node().isDiskFull())) {
                 issueLocalToken(state);
             } else {
                 issueToken(state);

@@ -53,9 +53,6 @@ public record AuthenticationInterceptor(
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final String BEARER = "Bearer ";
 
-    /** The attachment of a login whose client already has a token, which may be invalid. */
-    public record PresentedToken(String text) {}
-
     /** The key under which a TLS session keeps its client's name, which is costly to parse. */
     private static final String COMMON_NAME = "io.jangada.commonName";
 
@@ -90,9 +87,6 @@ public record AuthenticationInterceptor(
         }
         if (token != null) {
             context.setCallerSource(() -> tokens.caller(token));
-            if (call.getMethodDescriptor().getFullMethodName().equals(LocalFallback.LOGIN)) {
-                context.attach(new PresentedToken(token));
-            }
             if (auth.get().isEnabled()
                     && tokens.caller(token) == null
                     && tokens.isAheadOfApplied(token)
@@ -111,9 +105,10 @@ public record AuthenticationInterceptor(
     }
 
     /**
-     * A local token is good for a backup, a hash, the status and the member list. Other calls need
-     * a new login, unless a full disk rules out a better token. They then wait for a linearizable
-     * read, which shows whether the password is current.
+     * A local token is good for a backup, a hash, the status and the member list, and for a
+     * serializable read while the member is not ready. Other calls need a new login, unless a full
+     * disk rules out a better token. They then wait for a linearizable read, which shows whether
+     * the password is current.
      */
     private <Q, A> ServerCall.Listener<Q> startWithLocalToken(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next, String token) {
@@ -123,7 +118,8 @@ public record AuthenticationInterceptor(
         boolean issuedHere = source.caller() != null;
         if (issuedHere
                 && (LocalFallback.isBackupOrHash(method.getFullMethodName())
-                        || isOpenByDefault(method))) {
+                        || isOpenByDefault(method)
+                        || ClientSteering.isLocalRead(context))) {
             context.setCallerSource(source);
             return next.startCall(call, metadata);
         }

@@ -16,7 +16,6 @@ import io.jangada.server.etcd.state.ServerReadiness;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -45,6 +44,8 @@ final class ClientSteering {
                     "jangadapb.Keys/Usage",
                     WATCH);
 
+    private static final Object LOCAL_READ = new Object();
+
     private final Replica replica;
     private final ServerReadiness readiness;
     private final ReturningWatches returningWatches = new ReturningWatches();
@@ -64,12 +65,16 @@ final class ClientSteering {
      *     needed}
      */
     Decision decide(String method, Metadata metadata, @Nullable Object request, CallContext call) {
-        boolean requiresLeader = RequireLeaderGate.requiresLeader(metadata);
+        boolean requiresLeader = RequireLeaderGate.requiresLeader(method, metadata);
         boolean hasLeader = replica.leader() != null;
-        if (!call.clientKind().failsOver()
-                || (isLocal(method, request) && (hasLeader || !requiresLeader))
-                // The leader renews a lease without this member's log and store.
-                || (method.equals(KEEP_ALIVE) && hasLeader)) {
+        // The leader renews a lease without this member's log and store.
+        if (!call.clientKind().failsOver() || (method.equals(KEEP_ALIVE) && hasLeader)) {
+            return Decision.START;
+        }
+        if (isLocal(method, request) && (hasLeader || !requiresLeader)) {
+            if (request != null) {
+                call.attach(LOCAL_READ);
+            }
             return Decision.START;
         }
         if (readiness.cannotServe()) {
@@ -83,6 +88,14 @@ final class ClientSteering {
         return mayBeCutOff && !requiresLeader && !method.equals(WATCH)
                 ? Decision.HOLD
                 : Decision.START;
+    }
+
+    /**
+     * Returns whether the call was let through as a read of this member's store. A client whose
+     * stream was ended has logged in again, and must not lose these reads with its old token.
+     */
+    static boolean isLocalRead(CallContext call) {
+        return LOCAL_READ.equals(call.attachment());
     }
 
     private static boolean isLocal(String method, @Nullable Object request) {
@@ -104,16 +117,16 @@ final class ClientSteering {
      */
     private boolean hasNoOtherMember(WatchRequest watch, Metadata metadata, CallContext call) {
         boolean isGo = call.clientKind() == ClientKind.GO;
-        if (replica.leader() != null || (!isGo && RequireLeaderGate.requiresLeader(metadata))) {
+        if (replica.leader() != null
+                || (!isGo && RequireLeaderGate.requiresLeader(WATCH, metadata))) {
             return false;
         }
-        // The Go client logs in before each stream, so its login does the waiting. Another member
-        // would have given it a new token.
-        String token = isGo ? AuthenticationInterceptor.token(metadata) : null;
-        String login = token == null || LocalTokens.isLocal(token) ? "" : token;
+        // The Go client logs in before each stream, so its login does the waiting.
+        String token = AuthenticationInterceptor.token(metadata);
+        boolean loggedInHere = isGo && token != null && LocalTokens.isLocal(token);
         return returningWatches.onArrival(
-                new ReturningWatches.Id(call.clientAddress(), Objects.hash(watch, login)),
-                token != null || call.hasAwaitedConnection(),
+                new ReturningWatches.Id(call.clientAddress(), watch.hashCode()),
+                loggedInHere || call.hasAwaitedConnection(),
                 System.nanoTime());
     }
 }

@@ -10,6 +10,7 @@ import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.v3electionpb.ElectionGrpc;
 import io.jangada.api.v3lockpb.LockGrpc;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ClientKind;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
 
@@ -52,14 +53,20 @@ public final class RequireLeaderGate implements ServerInterceptor {
         this.electionTimeoutNanos = electionTimeout.toNanos();
     }
 
-    static boolean requiresLeader(Metadata metadata) {
-        return "true".equals(metadata.get(HAS_LEADER));
+    /**
+     * The Go client logs in before each stream, with that stream's metadata. Only the stream can
+     * tell its application that there is no leader.
+     */
+    static boolean requiresLeader(String method, Metadata metadata) {
+        return "true".equals(metadata.get(HAS_LEADER))
+                && !(method.equals(LocalFallback.LOGIN)
+                        && CallContext.current().clientKind() == ClientKind.GO);
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        if (!requiresLeader(metadata)) {
+        if (!requiresLeader(call.getMethodDescriptor().getFullMethodName(), metadata)) {
             return next.startCall(call, metadata);
         }
         if (replica.leader() == null) {
