@@ -105,9 +105,10 @@ public record AuthenticationInterceptor(
     }
 
     /**
-     * A local token is good for a backup, a hash, the status and the member list. Other calls need
-     * a new login, unless a full disk rules out a better token. They then wait for a linearizable
-     * read, which shows whether the password is current.
+     * A local token is good for a backup, a hash, the status and the member list, and for a
+     * serializable read while the member is not ready. Other calls need a new login, unless a full
+     * disk rules out a better token. They then wait for a linearizable read, which shows whether
+     * the password is current.
      */
     private <Q, A> ServerCall.Listener<Q> startWithLocalToken(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next, String token) {
@@ -117,7 +118,8 @@ public record AuthenticationInterceptor(
         boolean issuedHere = source.caller() != null;
         if (issuedHere
                 && (LocalFallback.isBackupOrHash(method.getFullMethodName())
-                        || isOpenByDefault(method))) {
+                        || isOpenByDefault(method)
+                        || ClientSteering.isLocalRead(context))) {
             context.setCallerSource(source);
             return next.startCall(call, metadata);
         }
@@ -210,7 +212,7 @@ public record AuthenticationInterceptor(
         }
     }
 
-    private static @Nullable String token(Metadata metadata) {
+    static @Nullable String token(Metadata metadata) {
         String token = metadata.get(TOKEN);
         if (token != null) {
             return token;

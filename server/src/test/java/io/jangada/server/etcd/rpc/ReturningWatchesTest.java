@@ -1,0 +1,59 @@
+package io.jangada.server.etcd.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+import java.net.InetAddress;
+import java.util.stream.IntStream;
+
+final class ReturningWatchesTest {
+    private static final InetAddress CLIENT = InetAddress.ofLiteral("127.0.0.1");
+
+    private final ReturningWatches watches = new ReturningWatches();
+
+    private static ReturningWatches.Id id(int request) {
+        return new ReturningWatches.Id(CLIENT, request);
+    }
+
+    private void arriveAllButOnce() {
+        for (int i = 1; i < ReturningWatches.ARRIVALS; i++) {
+            assertThat(watches.onArrival(id(0), true, 0)).isFalse();
+        }
+    }
+
+    @Test
+    void recognizesOnlyTheSameWatchOfTheSameAddress() {
+        arriveAllButOnce();
+        assertThat(watches.onArrival(id(1), true, 0)).isFalse();
+        assertThat(
+                        watches.onArrival(
+                                new ReturningWatches.Id(InetAddress.ofLiteral("127.0.0.2"), 0),
+                                true,
+                                0))
+                .isFalse();
+        assertThat(watches.onArrival(id(0), true, 0)).isTrue();
+    }
+
+    @Test
+    void startsAgainIfTheWatchDidNotWaitForItsConnection() {
+        arriveAllButOnce();
+        assertThat(watches.onArrival(id(0), false, 0)).isFalse();
+        arriveAllButOnce();
+    }
+
+    @Test
+    void forgetsAWatchThatStaysAway() {
+        arriveAllButOnce();
+        assertThat(watches.onArrival(id(0), true, ReturningWatches.ABSENCE_NANOS_MAX + 1))
+                .isFalse();
+    }
+
+    @Test
+    void forgetsTheOldestWatchAtItsLimit() {
+        arriveAllButOnce();
+        IntStream.rangeClosed(1, ReturningWatches.WATCHES_MAX)
+                .forEach(other -> watches.onArrival(id(other), true, 0));
+        assertThat(watches.onArrival(id(0), true, 0)).isFalse();
+    }
+}
