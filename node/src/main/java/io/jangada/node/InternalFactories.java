@@ -31,6 +31,11 @@ final class InternalFactories extends NodeAccess {
     }
 
     @Override
+    public boolean isStalledWithCluster(Node<?> node) {
+        return node.isStalledWithCluster();
+    }
+
+    @Override
     public <R> Member<R> assemble(
             Config config,
             Opening.Recovered storage,

@@ -214,6 +214,10 @@ public final class Node<R> implements AutoCloseable {
         member.context.inbox().report(new DriverInbox.TestEntryRequested());
     }
 
+    boolean isStalledWithCluster() {
+        return member.driver.monitor().isStalledWithCluster();
+    }
+
     private void reportFailures() {
         if (!closing.get()) { // Closing the transport ends its event loops.
             threads.reportFailures();

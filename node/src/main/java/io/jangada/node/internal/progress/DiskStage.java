@@ -89,8 +89,12 @@ public final class DiskStage implements Timeouts {
         outrunNanos = othersAhead ? Math.min(outrunNanos + elapsedNanos, writeAgeNanos) : 0;
     }
 
+    boolean isOutrun() {
+        return outrunNanos >= limits.provenNanos();
+    }
+
     boolean isStalled() {
-        return outrunNanos >= limits.provenNanos() || waitingNanos >= limits.unprovenNanos();
+        return isOutrun() || waitingNanos >= limits.unprovenNanos();
     }
 
     @Nullable Stall stall() {

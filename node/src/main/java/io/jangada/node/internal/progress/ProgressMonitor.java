@@ -63,6 +63,7 @@ public final class ProgressMonitor {
     private volatile Listener listener = new Listener() {};
     private volatile @Nullable Stall stall;
     private volatile boolean cutOff;
+    private volatile boolean stalledAlone;
 
     public ProgressMonitor(
             MemberContext<?> member, ProtocolRunner runner, DiskStage disk, long now) {
@@ -153,6 +154,7 @@ public final class ProgressMonitor {
         Stall ofLinks = first(control.stall(), first(receive.stall(), forward.stall()));
         Stall ofReplication = first(commit.stall(), ofLinks);
         cutOff = ofLinks != null;
+        stalledAlone = cutOff || ofApply != null || disk.isOutrun();
         stall = first(ofDisk, first(ofApply, ofReplication));
         // A follower that restores a large snapshot, chunk by chunk, is no cause for a warning.
         boolean applyWarns = status.role() == Standing.LEADER || apply.isTurnStuck();
@@ -243,6 +245,14 @@ public final class ProgressMonitor {
      */
     public boolean isCutOff() {
         return cutOff;
+    }
+
+    /**
+     * Whether this member is stalled only because the cluster cannot commit. No other member would
+     * serve its clients better, and reads may still work. Any thread.
+     */
+    public boolean isStalledWithCluster() {
+        return stall != null && !stalledAlone && raftThread.stall() == null;
     }
 
     /** A leader's wait for its next commit, or null if it does not wait. */

@@ -60,6 +60,9 @@ public abstract class NodeAccess {
      */
     public abstract void proposeTestEntry(Node<?> node);
 
+    /** Whether the member is stalled only because its cluster cannot commit. */
+    public abstract boolean isStalledWithCluster(Node<?> node);
+
     /** Like {@link Member#assemble}, for a member that charges {@code budget}, if there is one. */
     public abstract <R> Member<R> assemble(
             Config config,

@@ -5,6 +5,7 @@ import io.jangada.node.Clock;
 import io.jangada.node.Node;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
+import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.raft.Status;
 
 import java.time.Duration;
@@ -71,9 +72,13 @@ public final class ServerReadiness {
                                     + " same store as this member");
         }
         String loading = state.isReady() ? null : load.describe();
-        return loading == null
-                ? state
-                : Readiness.notReady(state.cause(), state.reason() + "; " + loading);
+        if (loading == null) {
+            return state;
+        }
+        String reason = state.reason() + "; " + loading;
+        return state.stage()
+                .map(stage -> Readiness.notReady(state.cause(), stage, reason))
+                .orElseGet(() -> Readiness.notReady(state.cause(), reason));
     }
 
     /**
@@ -96,11 +101,22 @@ public final class ServerReadiness {
         return cannotServe() || isFullFollower();
     }
 
-    /** Whether this member is not ready, for another reason than a short election. */
+    /**
+     * Whether this member is not ready, for another reason than a short election or a stall of all
+     * members.
+     */
     public boolean cannotServe() {
-        Cause cause = current().cause();
-        return cause != Cause.NONE
-                && (cause != Cause.NO_LEADER || !admitsCalls() || hasOutlastedElection());
+        Readiness state = current();
+        return !isAsGoodAsAny(state)
+                && (state.cause() != Cause.NO_LEADER || !admitsCalls() || hasOutlastedElection());
+    }
+
+    /** While the whole cluster cannot commit, its watches are current, and its reads may work. */
+    private boolean isAsGoodAsAny(Readiness state) {
+        return state.isReady()
+                || (state.cause() == Cause.STALLED
+                        && admitsCalls()
+                        && NodeAccess.get().isStalledWithCluster(node));
     }
 
     /** Whether this member has been not ready for longer than an ordinary election takes. */
@@ -111,7 +127,7 @@ public final class ServerReadiness {
     /** For how long {@link #observe} has found this member not ready; 0 if it is ready. */
     public long unreadyNanos() {
         Observation seen = last;
-        return seen.ready() || current().isReady() ? 0 : clock.now() - seen.readyNanos();
+        return seen.ready() || isAsGoodAsAny(current()) ? 0 : clock.now() - seen.readyNanos();
     }
 
     /** Whether this member's disk is full while another leads, which has room if any member has. */
@@ -135,8 +151,8 @@ public final class ServerReadiness {
                         state.cause() == before.cause() ? before.causeNanos() : now,
                         hasLeader,
                         hasLeader == before.hasLeader() ? before.leaderNanos() : now,
-                        state.isReady(),
-                        state.isReady() == before.ready() ? before.readyNanos() : now);
+                        isAsGoodAsAny(state),
+                        isAsGoodAsAny(state) == before.ready() ? before.readyNanos() : now);
         boolean waits =
                 state.isReady()
                         ? node.isBusy()
