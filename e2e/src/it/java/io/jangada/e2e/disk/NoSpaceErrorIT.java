@@ -20,7 +20,7 @@ import java.util.List;
 
 /**
  * A member survives {@link Disk.NoSpace} while it writes a new file, and stops on any other error.
- * So both real disks must tell the two apart, from the open to the fsync.
+ * So both real disks must tell the two apart, from the open to the rename.
  */
 final class NoSpaceErrorIT {
     private static final String FILE = "file";
@@ -32,7 +32,8 @@ final class NoSpaceErrorIT {
         "openat, EIO, false",
         "pwrite64, ENOSPC, true",
         "ftruncate, ENOSPC, true",
-        "'fsync,fdatasync', ENOSPC, true"
+        "'fsync,fdatasync', ENOSPC, true",
+        "'/^rename', ENOSPC, true"
     })
     void tellsAFullDiskFromAFailedOne(
             String calls, String error, boolean full, @TempDir Path temporary) throws IOException {
@@ -64,6 +65,7 @@ final class NoSpaceErrorIT {
                     disk.write(FILE, 0, ByteBuffer.allocate(2));
                     disk.truncate(FILE, 1);
                     disk.force(FILE);
+                    disk.rename(FILE, "renamed");
                 } catch (IOException failure) {
                     boolean full = failure instanceof Disk.NoSpace;
                     System.out.println(disk.getClass().getSimpleName() + " is full: " + full);

@@ -29,6 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -66,6 +67,7 @@ public final class BootGuard {
 
     private volatile @Nullable UncheckedIOException diskFailure;
     private volatile Runnable onDiskFailure = () -> {};
+    private volatile Executor writeExecutor = Runnable::run;
 
     // Written by the Raft thread.
     private volatile SortedMap<ServerId, Readmission> latest = Collections.emptySortedMap();
@@ -151,7 +153,7 @@ public final class BootGuard {
     public synchronized boolean onRuling(Ruling ruling) {
         if (ruling instanceof Ruling.Readmitted offer
                 && state.isReadmittedBy(offer.readmission(), claim())) {
-            store(state.afterReadmission(offer, random.getAsLong()));
+            storeIfRoom(state.afterReadmission(offer, random.getAsLong()));
             return true;
         }
         return ruling instanceof Ruling.Refused refusal
@@ -175,6 +177,24 @@ public final class BootGuard {
      */
     public synchronized boolean markRefused() {
         return restrict(BootState::asRefused);
+    }
+
+    /** Like {@link #markRefused}, for the Raft thread. Internal to Jangada. */
+    public void onEntriesLost() {
+        restrictOnExecutor(BootState::asRefused);
+    }
+
+    /**
+     * Sets where the changes are made that the Raft thread asks for. By default that thread waits
+     * for the disk, which one that serves many groups must not. Internal to Jangada.
+     */
+    public void setWriteExecutor(Executor executor) {
+        writeExecutor = executor;
+    }
+
+    /** No message depends on such a change, so its delay is like a later arrival of its cause. */
+    void restrictOnExecutor(UnaryOperator<BootState> change) {
+        writeExecutor.execute(() -> restrict(change));
     }
 
     /** The rules for this directory while it is empty. Internal to Jangada. */
@@ -208,18 +228,40 @@ public final class BootGuard {
         }
     }
 
+    /** Like {@link #update}, for a change that the peer asks for again. A full disk only throws. */
+    private void storeIfRoom(BootState next) {
+        if (next.equals(state)) {
+            return;
+        }
+        try {
+            file.write(next.encode());
+        } catch (Disk.NoSpace full) {
+            throw unwritten(full);
+        } catch (IOException failure) {
+            throw fail(failure);
+        }
+        state = next;
+    }
+
     private void store(BootState next) {
         try {
             file.write(next.encode());
         } catch (IOException failure) {
-            UncheckedIOException fatal =
-                    new UncheckedIOException(
-                            BootFile.FILE + " cannot be written: " + failure.getMessage(), failure);
-            diskFailure = fatal;
-            onDiskFailure.run();
-            throw fatal;
+            throw fail(failure);
         }
         state = next;
+    }
+
+    private UncheckedIOException fail(IOException failure) {
+        UncheckedIOException fatal = unwritten(failure);
+        diskFailure = fatal;
+        onDiskFailure.run();
+        return fatal;
+    }
+
+    private static UncheckedIOException unwritten(IOException failure) {
+        return new UncheckedIOException(
+                BootFile.FILE + " cannot be written: " + failure.getMessage(), failure);
     }
 
     /** The failure of a write, after which the member stops; null if there was none. */
@@ -246,7 +288,7 @@ public final class BootGuard {
         Ruling ruling =
                 rules().decide(peer, claim, knownIncarnation, verified, clones, clock.getAsLong());
         if (verified && ruling instanceof Ruling.Accepted) {
-            update(state.afterAccepting(peer, claim, founding.observeHello(peer, claim)));
+            storeIfRoom(state.afterAccepting(peer, claim, founding.observeHello(peer, claim)));
             if (founding.hasBegun() && !claim.emptyLog() && !emptyLog) {
                 recordPartner(peer); // Two followers exchange no entries.
             }
@@ -261,7 +303,7 @@ public final class BootGuard {
 
     private synchronized void recordPartner(ServerId peer) {
         if (isNewPartner(peer)) {
-            store(state.withPartner(peer));
+            storeIfRoom(state.withPartner(peer));
         }
     }
 

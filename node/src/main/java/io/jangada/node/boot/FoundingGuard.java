@@ -213,18 +213,18 @@ public final class FoundingGuard {
 
     /**
      * A member holds the initial cluster version, so an absent founder may run an older release.
-     * The Raft thread calls it, and waits for the disk only the first time.
+     * The Raft thread calls it; see {@link BootGuard#setWriteExecutor}.
      */
     public void onVersionHeld() {
         if (!versionHeld) {
             versionHeld = true;
-            boots.restrict(state -> state.withNewCluster(false));
+            boots.restrictOnExecutor(state -> state.withNewCluster(false));
         }
     }
 
     /** Whether this member saw its cluster founded, and no member hold the initial version. */
     public boolean isNewCluster() {
-        return boots.state().newCluster();
+        return !versionHeld && boots.state().newCluster();
     }
 
     /** The founders that this member has asked, and that do not run as members of its cluster. */

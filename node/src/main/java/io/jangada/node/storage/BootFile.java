@@ -3,6 +3,7 @@ package io.jangada.node.storage;
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.internal.disk.DualCopyFile;
+import io.jangada.node.internal.disk.DualCopyWriter;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.StorageId;
 
@@ -30,12 +31,14 @@ public final class BootFile {
     private final Disk disk;
     private final StorageId storageId;
     private final @Nullable MetadataBlock stored;
+    private final DualCopyWriter writer;
     private long sequence;
 
     private BootFile(Disk disk, StorageId storageId, @Nullable MetadataBlock stored) {
         this.disk = disk;
         this.storageId = storageId;
         this.stored = stored;
+        this.writer = new DualCopyWriter(disk, FILE);
         this.sequence = stored == null ? 0 : stored.sequence();
     }
 
@@ -95,14 +98,15 @@ public final class BootFile {
                 new MetadataBlock(MetadataBlock.Kind.BOOTS, 1, 0, storageId, sequence + 1, body);
         if (sequence == 0) {
             DualCopyFile.create(disk, FILE, contents);
+            sequence++;
         } else {
             // A killed process may have left the best copy, or the file's name, without an fsync.
             if (stored != null && sequence == stored.sequence()) {
                 disk.force(FILE);
                 disk.forceDirectory();
             }
-            DualCopyFile.rewrite(disk, FILE, stored == null ? 0 : 1 - stored.copy(), contents);
+            sequence++; // A failed write may have used its number.
+            writer.write(stored == null ? 0 : 1 - stored.copy(), () -> contents);
         }
-        sequence++;
     }
 }

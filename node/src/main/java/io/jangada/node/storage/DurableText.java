@@ -1,5 +1,6 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.node.internal.disk.UninterruptibleFile;
 
 import java.io.IOException;
@@ -46,6 +47,8 @@ public final class DurableText {
     public static void force(Path directory) throws IOException {
         try (UninterruptibleFile names = UninterruptibleFile.openToRead(directory)) {
             names.force(true);
+        } catch (IOException failure) {
+            throw DiskErrors.classify(failure);
         }
     }
 }

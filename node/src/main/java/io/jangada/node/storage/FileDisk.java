@@ -110,6 +110,8 @@ public final class FileDisk implements Disk {
             if (!Files.isDirectory(directory)) {
                 throw exists;
             }
+        } catch (IOException failure) {
+            throw DiskErrors.classify(failure);
         }
         DurableText.force(directory);
         DurableText.force(parent);
@@ -240,11 +242,15 @@ public final class FileDisk implements Disk {
     public void rename(String from, String to) throws IOException {
         closeChannel(from);
         closeChannel(to);
-        Files.move(
-                directory.resolve(from),
-                directory.resolve(to),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+        try {
+            Files.move(
+                    directory.resolve(from),
+                    directory.resolve(to),
+                    StandardCopyOption.ATOMIC_MOVE,
+                    StandardCopyOption.REPLACE_EXISTING);
+        } catch (IOException failure) {
+            throw DiskErrors.classify(failure);
+        }
     }
 
     @Override
@@ -258,7 +264,11 @@ public final class FileDisk implements Disk {
 
     @Override
     public void delete(String file) throws IOException {
-        Files.delete(directory.resolve(file));
+        try {
+            Files.delete(directory.resolve(file));
+        } catch (IOException failure) {
+            throw DiskErrors.classify(failure); // A copy-on-write file system needs room to delete.
+        }
         // Close last: a reader may have just opened the file, and an open file keeps its disk
         // space.
         closeChannel(file);

@@ -29,7 +29,8 @@ import java.util.function.LongSupplier;
  *
  * <p>The journal is fail-stop. After the first failed write or fsync, or a read of damage that the
  * listener does not repair, it calls {@link Listener#failed} once and neither writes nor reports
- * anything more. It never retries.
+ * anything more. It retries only work that a full disk has refused and on which nothing depends yet
+ * (R15).
  */
 public final class Journal implements AutoCloseable {
     private final Disk disk;
@@ -332,14 +333,16 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * How long the oldest write in flight, of the log or the vote, has taken, in nanoseconds; 0 if
-     * there is none.
+     * How long the journal has had entries or a vote to make durable without progress, in
+     * nanoseconds; 0 if it has neither. The time counts from {@link #append}, {@link #reset} or
+     * {@link #save}, or from the last completed write if that is later, for the log and the vote
+     * separately. A wait for free space does not count, because {@link #isDiskFull} reports it.
+     * Never blocks.
      *
      * @param now the current time on the clock given to {@link #start}
      */
     public long writeInFlightNanos(long now) {
-        return Math.max(
-                lanes().appender.writeInFlightNanos(now), lanes().votes.writeInFlightNanos(now));
+        return lanes().writeInFlightNanos(now);
     }
 
     /**
@@ -415,12 +418,13 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
-     * Whether the disk is too full to preallocate the next segment. The caller should then reject
-     * proposals; appends that are already queued may still fit. {@link Lane#PREPARE} retries with a
-     * backoff of up to 4 s, so drive that lane about once a second while this is true.
+     * Whether the disk is too full to preallocate the next segment or to compact. The caller should
+     * then reject proposals; appends that are already queued may still fit. {@link Lane#PREPARE}
+     * retries with a backoff of up to 4 s, so drive that lane about once a second while this is
+     * true.
      */
     public boolean isDiskFull() {
-        return lanes().preallocator.isDiskFull();
+        return lanes().isDiskFull();
     }
 
     /**

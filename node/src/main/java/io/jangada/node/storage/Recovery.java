@@ -182,6 +182,7 @@ public final class Recovery {
 
     private Opening.Recovered openOrClose() throws StartRefusedException {
         StartRefusal refusal;
+        Disk.NoSpace cause = null;
         try {
             return open();
         } catch (RecoveryException refused) {
@@ -190,6 +191,7 @@ public final class Recovery {
             refusal = new StartRefusal.Unusable(String.valueOf(refused.getMessage()));
         } catch (Disk.NoSpace full) {
             refusal = new StartRefusal.Unusable("the disk is full: " + full.getMessage());
+            cause = full;
         } catch (IOException failure) {
             refusal = new StartRefusal.Unusable("the disk failed: " + DiskErrors.describe(failure));
         }
@@ -202,7 +204,7 @@ public final class Recovery {
                                     + "; closing the directory also failed: "
                                     + DiskErrors.describe(failure));
         }
-        throw new StartRefusedException(refusal, null);
+        throw new StartRefusedException(refusal, cause);
     }
 
     private Opening.Recovered open()

@@ -1,5 +1,7 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.disk.DirectoryChanges;
+import io.jangada.node.internal.snapshotfile.AbandonedSnapshots;
 import io.jangada.node.internal.snapshotfile.SnapshotDraft;
 import io.jangada.node.internal.snapshotfile.SnapshotFiles;
 import io.jangada.node.internal.snapshotfile.SnapshotInventory;
@@ -33,11 +35,16 @@ public final class Snapshots {
     private final WalContext wal;
     private final SnapshotInventory recovered;
     private final List<StoredSnapshot> stored = new ArrayList<>();
+    private final AbandonedSnapshots abandoned;
     private @Nullable SnapshotDraft draft;
+
+    /** Whether a partial file may remain whose fsync has failed. It must not be resumed. */
+    private boolean distrustsPartial;
 
     Snapshots(WalContext wal) {
         this.wal = wal;
         this.recovered = wal.opened().snapshots();
+        this.abandoned = new AbandonedSnapshots(wal.disk(), wal.storageId());
         for (Manifest manifest : recovered.complete) {
             stored.add(new StoredSnapshot(manifest, recovered.filesOf(manifest)));
         }
@@ -55,6 +62,10 @@ public final class Snapshots {
         StoredSnapshot(Manifest manifest, SnapshotFiles files) {
             this.manifest = manifest;
             this.files = files;
+        }
+
+        AbandonedSnapshots.Snapshot describe() {
+            return new AbandonedSnapshots.Snapshot(files, manifest);
         }
 
         boolean isVerified() {
@@ -103,6 +114,7 @@ public final class Snapshots {
         try {
             return work.run();
         } catch (Disk.NoSpace full) {
+            distrustsPartial = true;
             return abort() == Outcome.FAILED ? Outcome.FAILED : Outcome.NO_SPACE;
         } catch (IOException failure) {
             wal.fail("writing a snapshot failed", failure);
@@ -192,13 +204,13 @@ public final class Snapshots {
             }
             SnapshotFiles files = new SnapshotFiles(manifest);
             boolean own = draft != null && draft.files.equals(files);
-            discardIncomplete(own ? null : files);
+            discardIncomplete(own || distrustsPartial ? null : files);
             boolean resume = wal.disk().list().contains(files.partialFile());
             if (!resume) {
                 wal.disk().create(files.partialFile(), 0);
             }
-            wal.disk()
-                    .forceDirectory(); // fsynced chunks survive a crash only if the file name does
+            // Fsynced chunks survive a crash only if the file name does.
+            DirectoryChanges.syncIfRoom(wal.disk());
             draft = new SnapshotDraft(wal.disk(), wal.storageId(), manifest, resume);
             return resume ? Outcome.MORE : Outcome.DONE;
         });
@@ -258,6 +270,8 @@ public final class Snapshots {
         try {
             discardIncomplete(null);
             return Outcome.DONE;
+        } catch (Disk.NoSpace full) {
+            return Outcome.DONE; // The next snapshot begins by deleting the rest.
         } catch (IOException failure) {
             wal.fail("removing a snapshot failed", failure);
             return Outcome.FAILED;
@@ -267,7 +281,8 @@ public final class Snapshots {
     /** Deletes the files of all incomplete snapshots, except the partial data of {@code spared}. */
     private void discardIncomplete(@Nullable SnapshotFiles spared) throws IOException {
         draft = null;
-        recovered.deleteUnreached();
+        recovered.abandonUnreached(abandoned);
+        abandoned.removeAll();
         boolean deleted = false;
         for (String file : wal.disk().list()) {
             SnapshotFiles data = SnapshotFiles.ofData(file);
@@ -280,8 +295,9 @@ public final class Snapshots {
                 deleted = true;
             }
         }
+        distrustsPartial = false;
         if (deleted) {
-            wal.disk().forceDirectory();
+            DirectoryChanges.syncIfRoom(wal.disk());
         }
     }
 
@@ -310,26 +326,38 @@ public final class Snapshots {
             if (open == null || open.phase == SnapshotDraft.Phase.WRITING) {
                 return removeOneSuperseded(false);
             }
-            Manifest expected = open.manifest();
-            boolean publishes = open.phase == SnapshotDraft.Phase.PUBLISHING;
-            if (!open.doWork()) {
+            if (open.phase == SnapshotDraft.Phase.PUBLISHING) {
+                publish(open);
                 return Outcome.MORE;
             }
-            if (publishes) {
-                draft = null;
-                // It may replace a corrupt one, or one of the other kind.
-                StoredSnapshot replaced = find(expected.index(), expected.term());
-                stored.remove(replaced);
-                StoredSnapshot fresh = new StoredSnapshot(expected, open.files);
-                fresh.verifiedChunks.set(0, expected.chunks());
-                stored.add(fresh);
-                if (replaced != null && !replaced.files.equals(open.files)) {
-                    wal.disk().delete(replaced.files.dataFile());
-                    wal.disk().forceDirectory();
-                }
-            }
-            return publishes ? Outcome.MORE : Outcome.DONE;
+            return open.doWork() ? Outcome.DONE : Outcome.MORE;
         });
+    }
+
+    private void publish(SnapshotDraft open) throws IOException {
+        abandoned.removeAll(); // One of them may have the same name.
+        Manifest manifest = open.manifest();
+        StoredSnapshot fresh = new StoredSnapshot(manifest, open.files);
+        // It may replace a corrupt one, or one of the other kind.
+        StoredSnapshot replaced = find(manifest.index(), manifest.term());
+        try {
+            open.doWork();
+        } catch (Disk.NoSpace full) {
+            abandoned.add(fresh.describe(), replaced == null ? null : replaced.describe());
+            throw full;
+        }
+        draft = null;
+        stored.remove(replaced);
+        fresh.verifiedChunks.set(0, manifest.chunks());
+        stored.add(fresh);
+        if (replaced != null && !replaced.files.equals(open.files)) {
+            try {
+                wal.disk().delete(replaced.files.dataFile());
+                DirectoryChanges.syncIfRoom(wal.disk());
+            } catch (Disk.NoSpace ignored) {
+                // No manifest names the file, so the next snapshot deletes it.
+            }
+        }
     }
 
     /**
@@ -347,8 +375,17 @@ public final class Snapshots {
                 && stored.stream().anyMatch(snapshot -> !snapshot.files.checkpoint());
     }
 
-    /** Removes one older snapshot, provided that the newest has been verified completely. */
+    /** A full disk only postpones the removal, and leaves the snapshot in progress alone. */
     private Outcome removeOneSuperseded(boolean evenIfRead) throws IOException {
+        try {
+            return evenIfRead && abandoned.removeAll() ? Outcome.MORE : removeOldest(evenIfRead);
+        } catch (Disk.NoSpace full) {
+            return Outcome.DONE;
+        }
+    }
+
+    /** Removes one older snapshot, provided that the newest has been verified completely. */
+    private Outcome removeOldest(boolean evenIfRead) throws IOException {
         if (stored.size() < 2 || !stored.getLast().isVerified() || stored.getLast().corrupt) {
             return Outcome.DONE;
         }
@@ -356,14 +393,24 @@ public final class Snapshots {
             if (evenIfRead || snapshot.corrupt || !isBeingRead(snapshot)) {
                 stored.remove(snapshot);
                 if (snapshot.corrupt) {
-                    snapshot.files.setAside(wal.disk());
+                    setAside(snapshot);
                 } else {
-                    snapshot.files.delete(wal.disk());
+                    abandoned.add(snapshot.describe(), null);
+                    abandoned.removeAll();
                 }
                 return Outcome.MORE;
             }
         }
         return Outcome.DONE;
+    }
+
+    private void setAside(StoredSnapshot snapshot) throws IOException {
+        try {
+            snapshot.files.setAside(wal.disk());
+        } catch (Disk.NoSpace full) {
+            abandoned.add(snapshot.describe(), null);
+            throw full;
+        }
     }
 
     /**

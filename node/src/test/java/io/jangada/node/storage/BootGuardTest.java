@@ -23,6 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The rulings of one peer on a member's data directories. */
 final class BootGuardTest {
@@ -79,6 +81,35 @@ final class BootGuardTest {
 
     private void assertAccepted(BootGuard member) {
         assertThat(hello(member)).isInstanceOf(Ruling.Accepted.class);
+    }
+
+    @Test
+    void fullDiskOnlyPostponesTheAcceptanceOfAPeer() throws IOException {
+        BootGuard member = boot(disk);
+        peerDisk.full = label -> label.startsWith("force");
+        assertThatThrownBy(() -> hello(member)).hasCauseInstanceOf(Disk.NoSpace.class);
+        assertThat(peer.diskFailure()).isNull();
+        assertThat(peer.incarnationOf(MEMBER)).isZero();
+
+        peerDisk.full = _ -> false;
+        assertAccepted(member);
+        Disk durable = peerDisk.afterPowerFailure(_ -> MemoryDisk.SectorState.OLD);
+        assertThat(open(durable, CLUSTER, PEER, 0x22).incarnationOf(MEMBER)).isEqualTo(INCARNATION);
+    }
+
+    @Test
+    void raftThreadLeavesTheDiskToTheWriteExecutor() throws IOException {
+        BootGuard member = boot(disk);
+        List<Runnable> writes = new ArrayList<>();
+        member.setWriteExecutor(writes::add);
+        disk.labels.clear();
+        member.founding().onVersionHeld();
+        member.onEntriesLost();
+        assertThat(disk.labels).isEmpty();
+        assertThat(writes).hasSize(2);
+
+        writes.forEach(Runnable::run);
+        assertThat(boot(disk).isRefused()).isTrue();
     }
 
     private void assertRefused(BootGuard member, Cause cause) {

@@ -21,6 +21,8 @@ import io.jangada.sim.wal.WalModel;
 import io.jangada.sim.wal.WalModel.ModelEntry;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -145,6 +147,28 @@ final class DamagedLogTest {
             assertThat(restart().recovered.suspectFrom()).isEqualTo(9);
             assertThat(harness.readLog()).isEqualTo(log);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rename.*", "directory"})
+    void fullDiskOnlyPostponesARepair(String where) {
+        List<ModelEntry> log = write(1, 1, 2);
+        flipPayload(2);
+        restart().drain();
+        disk.full = label -> label.matches(where);
+        Bytes text = Bytes.utf8(Objects.requireNonNull(log.get(1).text()));
+        Payload copy = new Payload(Payload.Kind.COMMAND, text);
+        AtomicBoolean durable = new AtomicBoolean();
+        harness.journal.repair(
+                Entries.of(2, 1, Sizes.of(copy.size())), List.of(copy), () -> durable.set(true));
+        harness.drain();
+        assertThat(durable).isFalse();
+
+        disk.full = _ -> false;
+        harness.now += 10_000_000_000L;
+        harness.drain();
+        assertThat(durable).isTrue();
+        assertThat(restart().readLog()).isEqualTo(log);
     }
 
     @Test

@@ -239,7 +239,16 @@ final class DiskRulesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"create spare.tmp", "write spare.tmp", "force spare.tmp"})
+    @ValueSource(
+            strings = {
+                "create spare.tmp",
+                "write spare.tmp",
+                "force spare.tmp",
+                "rename spare.tmp",
+                "directory",
+                "write identity",
+                "force identity"
+            })
     @DisplayName("R11, R15: a full disk at any step of preallocating a segment is survived")
     void survivesFullDiskDuringPreallocation(String where) {
         MemoryDisk disk = new MemoryDisk();
@@ -262,14 +271,7 @@ final class DiskRulesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "submit segment-.*",
-                "submit vote at .*",
-                "rename spare.tmp",
-                "directory",
-                "write identity"
-            })
+    @ValueSource(strings = {"submit segment-.*", "submit vote at .*"})
     @DisplayName("R15: a full disk stops the member if durable state depends on the write")
     void fullDiskElsewhereStopsMember(String where) {
         MemoryDisk disk = new MemoryDisk();

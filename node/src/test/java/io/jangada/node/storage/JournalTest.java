@@ -91,6 +91,46 @@ final class JournalTest {
         assertThat(harness.journal.writeInFlightNanos(harness.now + 5)).isZero();
     }
 
+    /** On a host, the lane's thread may hang in the fsync of another group's write. */
+    @Test
+    void stallCountsFromTheHandOverOrTheLastCompletion() {
+        WalHarness harness = WalHarness.create(new MemoryDisk(), false).drain();
+        harness.now = 100;
+        harness.vote(1, 7);
+        assertThat(harness.journal.writeInFlightNanos(130)).isEqualTo(30);
+        harness.drain();
+
+        harness.now = 200;
+        harness.append(1, 1, 8, 900);
+        harness.now = 220;
+        harness.append(9, 1, 1, 10);
+        assertThat(harness.journal.writeInFlightNanos(240)).isEqualTo(40);
+        harness.now = 250;
+        harness.journal.turn(Lane.APPEND); // One batch of several.
+        assertThat(harness.journal.writeInFlightNanos(260)).isEqualTo(10);
+        assertThat(harness.drain().journal.writeInFlightNanos(900)).isZero();
+    }
+
+    @Test
+    void waitForTheNextSegmentIsAStallUnlessTheDiskIsFull() {
+        MemoryDisk disk = new MemoryDisk();
+        WalHarness harness = WalHarness.create(disk, false).drain().append(1, 1, 40, 900);
+        for (int batch = 0; batch < 40; batch++) {
+            harness.journal.turn(Lane.APPEND);
+        }
+        assertThat(harness.journal.writeInFlightNanos(harness.now += 5)).isEqualTo(5);
+
+        disk.full = label -> label.startsWith("create");
+        harness.journal.turn(Lane.PREPARE);
+        assertThat(harness.journal.writeInFlightNanos(harness.now += 9_000_000_000L)).isZero();
+
+        disk.full = _ -> false;
+        disk.stuck = true;
+        harness.journal.turn(Lane.PREPARE);
+        harness.journal.turn(Lane.APPEND);
+        assertThat(harness.journal.writeInFlightNanos(harness.now += 7)).isEqualTo(7);
+    }
+
     @Test
     void rewritesPageCacheDataAfterFailedFsync() {
         MemoryDisk disk = new MemoryDisk();

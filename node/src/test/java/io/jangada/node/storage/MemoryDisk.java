@@ -66,8 +66,10 @@ final class MemoryDisk implements Disk {
         void force() {
             byte[] before = forced;
             forced = now.clone();
-            for (int i = 0; clean != null && i < forced.length && i < before.length; i++) {
-                forced[i] = now[i] == clean[i] ? before[i] : now[i];
+            for (int i = 0; clean != null && i < forced.length && i < clean.length; i++) {
+                if (now[i] == clean[i]) {
+                    forced[i] = i < before.length ? before[i] : 0;
+                }
             }
         }
     }
@@ -106,7 +108,7 @@ final class MemoryDisk implements Disk {
     /** The free space that the disk reports. */
     long usableBytes = Long.MAX_VALUE;
 
-    /** Operations that find the disk full, by label. */
+    /** Operations that find the disk full, by label. An fsync then loses data too. */
     Predicate<String> full = label -> false;
 
     /** Whether a process that ignores file locks has written itself into the lock file. */
@@ -135,15 +137,18 @@ final class MemoryDisk implements Disk {
     private boolean locked;
 
     private void step(String label) throws IOException {
-        step(label, failing.test(label));
+        step(label, () -> {});
     }
 
-    private void step(String label, boolean fails) throws IOException {
+    private void step(String label, Runnable onFailure) throws IOException {
+        boolean fails = failing.test(label);
         labels.add(label);
         if (fails) {
+            onFailure.run();
             throw new IOException("injected into " + label);
         }
         if (full.test(label)) {
+            onFailure.run();
             throw new NoSpace("no space left", null);
         }
     }
@@ -240,6 +245,10 @@ final class MemoryDisk implements Disk {
             throw new IOException("a write behind the end of " + file);
         }
         bytes.get(now, (int) position, bytes.remaining());
+        byte[] clean = inode.clean;
+        for (int i = (int) position; clean != null && i < end && i < clean.length; i++) {
+            clean[i] = (byte) ~now[i]; // Dirty again, even if the value is the same.
+        }
     }
 
     @Override
@@ -248,11 +257,8 @@ final class MemoryDisk implements Disk {
     }
 
     private void forced(String label, String file) throws IOException {
-        boolean fails = failing.test(label);
-        if (fails) {
-            inode(file).clean = inode(file).now.clone();
-        }
-        step(label, fails);
+        Inode inode = inode(file);
+        step(label, () -> inode.clean = inode.now.clone());
         note("force", file, 0, inode(file).now.length);
         if (!skippedFsyncs.test(label)) {
             inode(file).force();
@@ -263,11 +269,7 @@ final class MemoryDisk implements Disk {
     @Override
     public void forceDirectory() throws IOException {
         String before = labels.isEmpty() ? "start" : labels.getLast();
-        boolean fails = failing.test("directory");
-        if (fails) {
-            changes.forEach(change -> cleanNames.addAll(change.names()));
-        }
-        step("directory", fails);
+        step("directory", () -> changes.forEach(change -> cleanNames.addAll(change.names())));
         if (!skippedFsyncs.test("directory after " + before)) {
             forceNames();
         }
@@ -282,6 +284,13 @@ final class MemoryDisk implements Disk {
             }
         });
         changes.removeIf(change -> change.names().stream().noneMatch(cleanNames::contains));
+        // A forgotten change cannot undo a later one of the same name that is durable.
+        changes.replaceAll(
+                change -> new Change(ifClean(change.removed), ifClean(change.put), change.inode));
+    }
+
+    private @Nullable String ifClean(@Nullable String name) {
+        return name != null && cleanNames.contains(name) ? name : null;
     }
 
     /** Records a directory change, which makes its names dirty again. */

@@ -274,7 +274,10 @@ final class PowerCutTest {
         String reserve = "segment-0000000000000003";
         MemoryDisk disk = new MemoryDisk();
         WalHarness life = WalHarness.create(disk, false);
-        disk.failing = label -> label.equals("directory") && disk.list().contains(reserve);
+        disk.failing =
+                label ->
+                        label.matches("directory|delete " + reserve)
+                                && disk.list().contains(reserve);
         life.drain();
         assertThat(life.model.failure).startsWith("preallocating " + reserve);
 

@@ -305,6 +305,76 @@ class SharedLogTest {
         assertThat(group.model.persisted).isEqualTo(2);
     }
 
+    @Test
+    void readsNeedNoRoomWhileACheckpointWaitsForIt() throws IOException {
+        Disk disk = attach(0);
+        submit(disk, 0, filled(8, 7));
+        host.run();
+        host.files(0).full = _ -> true;
+        host.runAfterSeconds(2);
+        ByteBuffer read = ByteBuffer.allocate(9);
+        disk.read(FILE, 0, read);
+
+        assertThat(read.array()).containsExactly(7, 7, 7, 7, 7, 7, 7, 7, 0);
+        assertThat(((SparseDisk) disk).isSpaceLow()).as("as under a quota").isTrue();
+        assertThatThrownBy(() -> disk.delete(FILE)).isInstanceOf(Disk.NoSpace.class);
+        host.log().close();
+        assertThat(replayed(0)).startsWith(7);
+    }
+
+    @Test
+    void replicaClosedOnAFullDiskKeepsItsWritesOutOfItsDirectory() throws IOException {
+        List<Disk> disks = List.of(attach(0), attach(1));
+        disks.forEach(disk -> submit(disk, 0, filled(8, 7)));
+        host.run();
+        List<MemoryDisk> all = List.of(host.logDisk, host.files(0), host.files(1));
+        all.forEach(disk -> disk.full = _ -> true);
+        for (Disk disk : disks) {
+            disk.close();
+        }
+        assertThatThrownBy(() -> host.attach(0)).isInstanceOf(Disk.NoSpace.class);
+        host.log().discard(1);
+        all.forEach(disk -> disk.full = _ -> false);
+        host.runAfterSeconds(2);
+
+        assertThat(host.log().isDiskFull()).isFalse();
+        assertThat(host.files(0).bytes(FILE)).containsOnly(0);
+        host.attach(0).close();
+        assertThat(host.files(0).bytes(FILE)).startsWith(7);
+        assertThat(host.files(1).bytes(FILE)).containsOnly(0);
+        assertThat(host.logDisk.list()).containsExactly("checkpoint", "redo");
+    }
+
+    @Test
+    void batchWhoseFsyncFoundNoRoomIsWrittenAgain() throws IOException {
+        submit(attach(0), 0, filled(8, 7));
+        host.logDisk.full = label -> label.startsWith("submit");
+        host.runAfterSeconds(1);
+        assertThat(results).isEmpty();
+        assertThat(host.log().isDiskFull()).isTrue();
+
+        host.logDisk.full = _ -> false;
+        host.runAfterSeconds(1);
+        assertThat(results).containsExactly("ok");
+        assertThat(replayed(0)).startsWith(7);
+    }
+
+    @Test
+    void waitForRoomIsNoStall() throws IOException {
+        WalHarness group = host.addJournal();
+        host.logDisk.usableBytes = 0;
+        host.runAfterSeconds(1);
+        group.append(1, 1, 1, 10);
+        host.runAfterSeconds(9);
+        assertThat(group.journal.writeInFlightNanos(9_000_000_000L)).isZero();
+
+        host.logDisk.usableBytes = Long.MAX_VALUE;
+        host.logDisk.stuck = true;
+        host.runAfterSeconds(1);
+        host.runAfterSeconds(2);
+        assertThat(group.journal.writeInFlightNanos(12_000_000_000L)).isEqualTo(2_000_000_000L);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"nothing", "identifiers", "records", "both"})
     void recoverySkipsTheHolesOfSparseSegmentsButNoRecord(String zeroed) throws IOException {

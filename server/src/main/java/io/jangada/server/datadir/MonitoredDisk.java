@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -27,6 +29,9 @@ final class MonitoredDisk implements Disk {
 
     /** The size of the largest file that did not fit; 0 while the disk has free space. */
     private final AtomicLong refusedBytes = new AtomicLong();
+
+    /** The kinds of directory change that found the disk full at their last attempt. */
+    private final Set<String> refusedChanges = ConcurrentHashMap.newKeySet();
 
     /** Null once recovery has ended. */
     private volatile @Nullable RecoveryProgress recovery =
@@ -77,11 +82,7 @@ final class MonitoredDisk implements Disk {
             disk.create(file, bytes);
         } catch (NoSpace refused) {
             if (refusedBytes.getAndAccumulate(Math.max(1, bytes), Math::max) == 0) {
-                LOG.log(
-                        Level.WARNING,
-                        "the disk is full: {0}; writes are refused with alarm NOSPACE once the"
-                                + " log cannot grow: free space on the disk, or enlarge it",
-                        refused.getMessage());
+                logFull(refused.getMessage());
             }
             throw refused;
         }
@@ -89,6 +90,32 @@ final class MonitoredDisk implements Disk {
         long needed = refusedBytes.get();
         if (needed > 0 && bytes >= needed && refusedBytes.compareAndSet(needed, 0)) {
             LOG.log(Level.INFO, "the disk has room again for the log and its snapshots");
+        }
+    }
+
+    private static void logFull(@Nullable String cause) {
+        LOG.log(
+                Level.WARNING,
+                "the disk is full: {0}; writes are refused with alarm NOSPACE once the"
+                        + " log cannot grow: free space on the disk, or enlarge it",
+                cause);
+    }
+
+    private interface DirectoryChange {
+        void run() throws IOException;
+    }
+
+    private void monitor(String kind, DirectoryChange change) throws IOException {
+        try {
+            change.run();
+        } catch (NoSpace refused) {
+            if (refusedChanges.add(kind)) {
+                logFull(kind + " failed: " + refused.getMessage());
+            }
+            throw refused;
+        }
+        if (refusedChanges.remove(kind)) {
+            LOG.log(Level.INFO, "the disk has room again for " + kind);
         }
     }
 
@@ -118,12 +145,12 @@ final class MonitoredDisk implements Disk {
 
     @Override
     public void forceDirectory() throws IOException {
-        disk.forceDirectory();
+        monitor("a directory fsync", disk::forceDirectory);
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        disk.rename(from, to);
+        monitor("a rename", () -> disk.rename(from, to));
     }
 
     @Override

@@ -34,31 +34,12 @@ public record DualCopyFile(@Nullable MetadataBlock best, boolean hasCorruptCopy)
             disk.write(temporary, (long) copy * MetadataBlock.BYTES, contents.encode(copy));
         }
         disk.force(temporary);
-        publish(disk, temporary, file);
-    }
-
-    /** Durably renames a new file, or else leaves no file of that name. */
-    public static void publish(Disk disk, String temporary, String file) throws IOException {
-        disk.rename(temporary, file);
-        try {
-            disk.forceDirectory();
-        } catch (IOException failure) {
-            // A later fsync may succeed without the name, so the next start must not find the file.
-            try {
-                disk.delete(file);
-            } catch (IOException second) {
-                failure.addSuppressed(second);
-            }
-            throw failure;
-        }
+        DirectoryChanges.publish(disk, temporary, file);
     }
 
     /** Rewrites both copies, {@code first} (0 or 1) before the other. */
     public static void rewrite(Disk disk, String file, int first, MetadataBlock contents)
             throws IOException {
-        for (int copy : new int[] {first, 1 - first}) {
-            disk.write(file, (long) copy * MetadataBlock.BYTES, contents.encode(copy));
-            disk.force(file);
-        }
+        new DualCopyWriter(disk, file).write(first, () -> contents);
     }
 }

@@ -17,6 +17,12 @@ public interface SparseDisk extends Disk {
     /** Whether appends must wait for free space. */
     boolean isSpaceExhausted();
 
+    /** The nanoseconds since writes last had to wait for free space; 0 while they do. */
+    long nanosWithRoom();
+
+    /** Sets what runs, on any thread, when appends need wait no longer. It must not block. */
+    void setRoomSignal(Runnable signal);
+
     /** Why the disk takes no more writes, or null while it does. */
     @Nullable IOException failure();
 

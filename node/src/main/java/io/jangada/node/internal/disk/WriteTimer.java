@@ -2,37 +2,43 @@ package io.jangada.node.internal.disk;
 
 import io.jangada.node.storage.Lane;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * Measures how long the current disk write of one {@link Lane} has been in flight. The fields are
- * volatile because other threads read them.
+ * Measures how long one {@link Lane} has had writes without making progress. The Raft thread starts
+ * it, because the lane's thread may hang in another group's fsync. Any thread reads it without a
+ * lock.
  */
 public final class WriteTimer {
     private final LongSupplier nanoTime;
-    private volatile long startNanos;
-    private volatile boolean running;
+    private final AtomicInteger pending = new AtomicInteger();
+    private volatile long busySinceNanos;
+    private volatile long progressAtNanos;
 
     public WriteTimer(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
+        this.progressAtNanos = nanoTime.getAsLong();
     }
 
-    public void start() {
-        startNanos = nanoTime.getAsLong();
-        running = true;
+    /** Called by the Raft thread, before the lane can see the write. */
+    public void onQueued() {
+        if (pending.get() == 0) {
+            busySinceNanos = nanoTime.getAsLong();
+        }
+        pending.incrementAndGet();
     }
 
-    public void stop() {
-        running = false;
+    /** Called by the lane after a step that has completed this many writes, possibly none. */
+    public void onProgress(int completed) {
+        progressAtNanos = nanoTime.getAsLong();
+        pending.addAndGet(-completed);
     }
 
-    /** When the latest write started. */
-    public long startNanos() {
-        return startNanos;
-    }
-
-    /** Nanoseconds from the start of the write until {@code now}; 0 if none is in flight. */
+    /** The nanoseconds with queued writes since the last progress; 0 if none is queued. */
     public long elapsedNanos(long now) {
-        return running ? Math.max(0, now - startNanos) : 0;
+        return pending.get() == 0
+                ? 0
+                : Math.max(0, Math.min(now - busySinceNanos, now - progressAtNanos));
     }
 }

@@ -82,10 +82,10 @@ final class BootGuardLink {
         return guard == null ? null : guard.diskFailure();
     }
 
-    /** Records that the leader has found acknowledged entries missing. Waits for the disk. */
+    /** Records that the leader has found acknowledged entries missing. May wait for the disk. */
     void onEntriesLost() {
         if (guard != null) {
-            guard.markRefused();
+            guard.onEntriesLost();
         }
     }
 

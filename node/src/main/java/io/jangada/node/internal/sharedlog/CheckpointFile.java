@@ -1,6 +1,7 @@
 package io.jangada.node.internal.sharedlog;
 
 import io.jangada.node.internal.disk.DualCopyFile;
+import io.jangada.node.internal.disk.DualCopyWriter;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.storage.Disk;
@@ -22,7 +23,7 @@ final class CheckpointFile {
     /** As many as fit a metadata block. */
     private static final int FENCES_MAX = 250;
 
-    private final Disk disk;
+    private final DualCopyWriter writer;
     private final int firstCopy;
     private StorageId id;
     private @Nullable LogWitness witness;
@@ -32,7 +33,7 @@ final class CheckpointFile {
     private Map<Long, Long> fences = new TreeMap<>();
 
     private CheckpointFile(Disk disk, MetadataBlock best, boolean hasCorruptCopy) {
-        this.disk = disk;
+        writer = new DualCopyWriter(disk, FILE);
         // After a failed fsync, the copy that was written last may be intact only in the cache.
         firstCopy = hasCorruptCopy ? 1 - best.copy() : best.copy();
         id = best.storageId();
@@ -120,7 +121,11 @@ final class CheckpointFile {
         next.values().removeIf(lsn -> lsn < RedoRing.lsn(block));
         write(block, next);
         if (witness != null) {
-            witness.write(id, block);
+            try {
+                witness.write(id, block);
+            } catch (Disk.NoSpace ignored) {
+                // The witness may lag, and the next checkpoint writes it again.
+            }
         }
     }
 
@@ -138,12 +143,8 @@ final class CheckpointFile {
     }
 
     private void write(long nextStart, Map<Long, Long> nextFences) throws IOException {
-        for (int copy : new int[] {firstCopy, 1 - firstCopy}) {
-            sequence++; // For each copy, so that a start can tell which was written last.
-            MetadataBlock block = encode(id, sequence, ringBlocks, nextStart, nextFences);
-            disk.write(FILE, (long) copy * MetadataBlock.BYTES, block.encode(copy));
-            disk.force(FILE);
-        }
+        // Each copy has its own sequence number, so that a start can tell which was written last.
+        writer.write(firstCopy, () -> encode(id, ++sequence, ringBlocks, nextStart, nextFences));
         start = nextStart;
         fences = nextFences;
     }

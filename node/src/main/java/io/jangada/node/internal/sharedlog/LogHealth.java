@@ -1,6 +1,7 @@
 package io.jangada.node.internal.sharedlog;
 
 import io.jangada.node.internal.disk.DiskErrors;
+import io.jangada.node.internal.disk.NoSpaceBackoff;
 import io.jangada.node.storage.Disk;
 
 import org.jspecify.annotations.Nullable;
@@ -15,23 +16,43 @@ import java.util.function.LongSupplier;
  */
 final class LogHealth {
     private static final long CHECK_INTERVAL_NANOS = 100_000_000L;
+    private static final long RETRY_DELAY_MAX_NANOS = 1_000_000_000L;
+
+    /** The work that a full disk can refuse. A quota does so while the disk reports free space. */
+    enum Work {
+        APPEND,
+        CHECKPOINT
+    }
 
     private final Disk disk;
     private final RedoRing ring;
     private final LongSupplier nanoTime;
     private final Runnable onChange;
     private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
+    private final Runnable onRoom;
+    private final NoSpaceBackoff append;
+    private final NoSpaceBackoff checkpoint;
     private volatile long freeBytes;
+    private volatile boolean exhausted;
+    private volatile long roomSinceNanos;
     private volatile long checkedAtNanos;
 
-    /** Calls {@code onChange} when the log fails or its space becomes low. */
-    LogHealth(Disk disk, RedoRing ring, LongSupplier nanoTime, Runnable onChange) {
+    /**
+     * Calls {@code onChange} when the log fails or its space becomes low, and {@code onRoom} when
+     * its space is no longer exhausted.
+     */
+    LogHealth(Disk disk, RedoRing ring, LongSupplier nanoTime, Runnable onChange, Runnable onRoom) {
         this.disk = disk;
         this.ring = ring;
         this.nanoTime = nanoTime;
         this.onChange = onChange;
+        this.onRoom = onRoom;
+        append = new NoSpaceBackoff(nanoTime, RETRY_DELAY_MAX_NANOS);
+        checkpoint = new NoSpaceBackoff(nanoTime, RETRY_DELAY_MAX_NANOS);
         freeBytes = disk.usableBytes();
         checkedAtNanos = nanoTime.getAsLong();
+        roomSinceNanos = checkedAtNanos;
+        exhausted = usableBytes() == 0;
     }
 
     void checkIfDue() {
@@ -42,6 +63,7 @@ final class LogHealth {
         checkedAtNanos = now;
         boolean wasLow = isSpaceLow();
         freeBytes = disk.usableBytes();
+        updateExhausted();
         if (isSpaceLow() && !wasLow) {
             onChange.run();
         }
@@ -50,6 +72,65 @@ final class LogHealth {
         } catch (IOException lost) {
             fail(lost);
         }
+    }
+
+    private NoSpaceBackoff backoffOf(Work work) {
+        return switch (work) {
+            case APPEND -> append;
+            case CHECKPOINT -> checkpoint;
+        };
+    }
+
+    /**
+     * Notes that {@code work} has found the disk full. Its space is exhausted until it succeeds.
+     */
+    void onRefused(Work work) {
+        backoffOf(work).onRefused();
+        updateExhausted();
+        onChange.run();
+    }
+
+    void onSucceeded(Work work) {
+        if (isRefused(work)) {
+            backoffOf(work).onSucceeded();
+            updateExhausted();
+        }
+    }
+
+    boolean isRefused(Work work) {
+        return backoffOf(work).isRefused();
+    }
+
+    long nanosUntilRetry(Work work) {
+        return backoffOf(work).nanosUntilRetry();
+    }
+
+    private boolean isAnyRefused() {
+        return append.isRefused() || checkpoint.isRefused();
+    }
+
+    private void updateExhausted() {
+        boolean ended;
+        synchronized (this) {
+            boolean next = usableBytes() == 0 || isAnyRefused();
+            ended = exhausted && !next;
+            if (ended) {
+                roomSinceNanos = nanoTime.getAsLong();
+            }
+            exhausted = next;
+        }
+        if (ended) {
+            onRoom.run();
+        }
+    }
+
+    boolean isSpaceExhausted() {
+        return exhausted;
+    }
+
+    /** The nanoseconds since the space was last exhausted; 0 while it is. */
+    long nanosWithRoom() {
+        return exhausted ? 0 : Math.max(0, nanoTime.getAsLong() - roomSinceNanos);
     }
 
     /** Stops the log for good. */
@@ -81,6 +162,6 @@ final class LogHealth {
     }
 
     boolean isSpaceLow() {
-        return freeBytes < 2 * ring.fileBytesMax();
+        return freeBytes < 2 * ring.fileBytesMax() || isAnyRefused();
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.node.internal.sharedlog;
 
 import io.jangada.node.internal.disk.DualCopyFile;
+import io.jangada.node.internal.disk.DualCopyWriter;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.storage.Disk;
@@ -12,9 +13,17 @@ import java.nio.ByteBuffer;
  * A file outside the log's directory that repeats its id and its start, and so exposes a swapped
  * log.
  */
-record LogWitness(Disk disk) {
+final class LogWitness {
     private static final String FILE = "log-witness";
     private static final MetadataBlock.Kind KIND = MetadataBlock.Kind.SHARED_LOG;
+
+    private final Disk disk;
+    private final DualCopyWriter writer;
+
+    LogWitness(Disk disk) {
+        this.disk = disk;
+        this.writer = new DualCopyWriter(disk, FILE);
+    }
 
     /** Throws for a foreign or outdated log. Returns false if the witness is missing or corrupt. */
     boolean verify(CheckpointFile log) throws IOException {
@@ -47,7 +56,7 @@ record LogWitness(Disk disk) {
 
     /** Call this once the log has both values durably, so that the witness is never ahead. */
     void write(StorageId id, long start) throws IOException {
-        DualCopyFile.rewrite(disk, FILE, 0, encode(id, start));
+        writer.write(0, () -> encode(id, start));
     }
 
     void create(StorageId id, long start) throws IOException {

@@ -28,6 +28,8 @@ final class RedoAppender implements Part {
             long fileBytes,
             Disk.Completion done) {}
 
+    private record Batch(List<Request> requests, int bytes, long first, long fileBytes) {}
+
     private final Disk disk;
     private final LogHealth health;
     private final RedoRing ring;
@@ -37,6 +39,9 @@ final class RedoAppender implements Part {
     private ByteBuffer buffer = ByteBuffer.allocate(0);
     private BatchHeader header = BatchHeader.NONE;
     private boolean writing;
+
+    /** The batch that a full disk has refused. It is written again, whole and in its place. */
+    private @Nullable Batch refused;
 
     RedoAppender(
             Disk disk,
@@ -69,11 +74,14 @@ final class RedoAppender implements Part {
 
     @Override
     public boolean turn() {
-        if (writing || queue.isEmpty()) {
+        if (writing || (queue.isEmpty() && refused == null)) {
             return false;
         }
         health.checkIfDue();
         IOException failure = health.failure();
+        if (refused != null) {
+            return retry(refused, failure);
+        }
         if (failure != null) {
             complete(queue.remove(), failure);
             return true;
@@ -104,32 +112,59 @@ final class RedoAppender implements Part {
         if (batch.isEmpty()) {
             return false;
         }
-        write(batch, bytes, end.block(), fileBytes);
+        write(new Batch(batch, bytes, end.block(), fileBytes));
         return true;
     }
 
-    private void write(List<Request> batch, int bytes, long first, long fileBytes) {
+    private boolean retry(Batch batch, @Nullable IOException failure) {
+        if (failure == null && health.nanosUntilRetry(LogHealth.Work.APPEND) > 0) {
+            return false;
+        }
+        refused = null;
+        if (failure == null) {
+            write(batch);
+        } else {
+            batch.requests().forEach(request -> complete(request, failure));
+        }
+        return true;
+    }
+
+    @Override
+    public long patience(long usual) {
+        return refused == null
+                ? usual
+                : Math.min(usual, health.nanosUntilRetry(LogHealth.Work.APPEND));
+    }
+
+    private void write(Batch batch) {
+        int bytes = batch.bytes();
+        long first = batch.first();
         int blocks = RedoRing.blocksFor(bytes);
         int needed = blocks * RedoRing.BLOCK_BYTES;
         if (buffer.capacity() < needed) {
             buffer = ByteBuffer.allocateDirect(needed + Math.min(needed, BATCH_BYTES_MAX));
         }
-        List<RedoRecord> records = batch.stream().map(Request::record).toList();
-        RedoCheckpointer.Position next = new RedoCheckpointer.Position(first + blocks, fileBytes);
+        List<RedoRecord> records = batch.requests().stream().map(Request::record).toList();
+        RedoCheckpointer.Position next =
+                new RedoCheckpointer.Position(first + blocks, batch.fileBytes());
         Disk.Operation.Write write = ring.encode(first, header, records, bytes, buffer);
         writing = true;
-        disk.submit(write, failure -> onWritten(batch, first, next, failure));
+        disk.submit(write, failure -> onWritten(batch, next, failure));
     }
 
     private void onWritten(
-            List<Request> batch,
-            long first,
-            RedoCheckpointer.Position next,
-            @Nullable IOException failure) {
-        if (failure != null) {
+            Batch written, RedoCheckpointer.Position next, @Nullable IOException failure) {
+        List<Request> batch = written.requests();
+        long first = written.first();
+        if (failure instanceof Disk.NoSpace) {
+            // A copy-on-write file system needs room even to overwrite the ring.
+            refused = written;
+            health.onRefused(LogHealth.Work.APPEND);
+        } else if (failure != null) {
             health.fail(failure);
             batch.forEach(request -> complete(request, health.failure()));
         } else {
+            health.onSucceeded(LogHealth.Work.APPEND);
             long lsn = RedoRing.lsn(first) + header.size();
             header = BatchHeader.after(first, batch.stream().map(Request::record).toList());
             for (Request request : batch) {

@@ -15,6 +15,8 @@ import java.util.function.LongSupplier;
 /**
  * Frees the log: makes the replicas' writes durable in their own files, and then records that they
  * are obsolete. The part does so in the background; any thread may call the other methods.
+ *
+ * <p>A checkpoint that finds the disk full frees nothing, and starts over after a pause.
  */
 final class RedoCheckpointer implements Part {
     /** A log that has been idle this long is emptied, which frees its records on the heap. */
@@ -61,20 +63,49 @@ final class RedoCheckpointer implements Part {
         end = start;
     }
 
-    void add(ReplicaWrites replica) throws Disk.InUse {
+    void add(ReplicaWrites replica) throws IOException {
+        ReplicaWrites previous = replicas.get(replica.key);
+        if (previous != null && previous.isDetached()) {
+            retire(previous);
+        }
         if (replicas.putIfAbsent(replica.key, replica) != null) {
             throw new Disk.InUse("replica " + replica.key + " is already open");
         }
     }
 
-    /** Closes the replica, and makes all its records obsolete unless the log has failed. */
+    /**
+     * Closes the replica, and makes all its records obsolete unless the log has failed. On a full
+     * disk the log keeps them, and {@link #add} completes the work.
+     */
     void remove(ReplicaWrites replica) throws IOException {
-        long lsn = replica.close();
+        replica.close();
         if (health.failure() == null) {
-            flushOrSpill(replica);
-            fence(replica, lsn);
-            replicas.remove(replica.key, replica);
+            try {
+                retire(replica);
+            } catch (Disk.NoSpace full) {
+                replica.detach();
+            }
         }
+    }
+
+    private void retire(ReplicaWrites closed) throws IOException {
+        flushOrSpill(closed);
+        fence(closed, closed.assignedLsn());
+        replicas.remove(closed.key, closed);
+    }
+
+    /** Drops the records of a deleted replica that was closed on a full disk. */
+    void discard(long replicaKey) {
+        ReplicaWrites replica = replicas.get(replicaKey);
+        if (replica != null && replica.isDetached()) {
+            replica.dropAll();
+            replicas.remove(replicaKey, replica);
+        }
+    }
+
+    /** Tells the journals that their appends need wait no longer. */
+    void signalRoom() {
+        replicas.values().forEach(replica -> replica.roomSignal.run());
     }
 
     /** Ensures that no replay writes to {@code name} what has been acknowledged so far. */
@@ -129,7 +160,7 @@ final class RedoCheckpointer implements Part {
         }
         Position goal = target;
         if (goal == null) {
-            if (!isHalfFull() && nanosUntilIdle() > 0) {
+            if (!isDue()) {
                 return false;
             }
             goal = end;
@@ -142,13 +173,22 @@ final class RedoCheckpointer implements Part {
             if (unflushed.isEmpty()) {
                 target = null;
                 advance(goal);
+                health.onSucceeded(LogHealth.Work.CHECKPOINT);
             } else {
                 flushOrSpill(unflushed.remove());
             }
             return true;
         } catch (IOException recordedInHealth) {
+            target = null;
+            unflushed.clear();
             return false;
         }
+    }
+
+    private boolean isDue() {
+        return health.isRefused(LogHealth.Work.CHECKPOINT)
+                ? health.nanosUntilRetry(LogHealth.Work.CHECKPOINT) == 0
+                : isHalfFull() || nanosUntilIdle() == 0;
     }
 
     @Override
@@ -186,7 +226,10 @@ final class RedoCheckpointer implements Part {
                 // Only the fences within the batch in flight outlast a checkpoint.
                 checkpointNow();
                 if (!file.tryFence(replica.key, lsn)) {
-                    throw new IOException("a write of " + RedoRing.FILE + " does not complete");
+                    String why = "a write of " + RedoRing.FILE + " does not complete";
+                    throw health.isRefused(LogHealth.Work.APPEND)
+                            ? new Disk.NoSpace(why, null)
+                            : new IOException(why);
                 }
             }
         });
@@ -200,6 +243,9 @@ final class RedoCheckpointer implements Part {
         health.requireHealthy();
         try {
             step.run();
+        } catch (Disk.NoSpace full) {
+            health.onRefused(LogHealth.Work.CHECKPOINT);
+            throw full;
         } catch (IOException failure) {
             health.fail(failure);
             health.requireHealthy();

@@ -51,8 +51,7 @@ final class RedoReplay {
     /** Makes the records of one replica durable in its files. */
     static void replay(Disk files, List<RedoRecord> records) throws IOException {
         boolean lost = records.getLast().file().equals(LostWrites.FILE);
-        RedoWriter.write(
-                files, lost ? records.subList(0, records.size() - 1) : records, /* fsync= */ true);
+        RedoWriter.write(files, lost ? records.subList(0, records.size() - 1) : records);
         if (lost) {
             LostWrites.mark(files);
         }

@@ -28,8 +28,8 @@ final class RedoWriter {
         this.buffer = ByteBuffer.allocate((int) Math.min(bytes, WRITE_BYTES_MAX));
     }
 
-    /** Has the effect of writing {@code records} in their order. */
-    static void write(Disk files, List<RedoRecord> records, boolean fsync) throws IOException {
+    /** Has the effect of writing {@code records} in their order, and fsyncs the files. */
+    static void write(Disk files, List<RedoRecord> records) throws IOException {
         Map<String, List<RedoRecord.Extent>> byFile = new TreeMap<>();
         for (RedoRecord record : records) {
             byFile.computeIfAbsent(record.file(), unused -> new ArrayList<>())
@@ -42,9 +42,7 @@ final class RedoWriter {
                 writer.add(extent);
             }
             writer.drain();
-            if (fsync) {
-                files.force(entry.getKey());
-            }
+            files.force(entry.getKey());
         }
     }
 

@@ -39,19 +39,27 @@ final class ReplicaDisk implements SparseDisk {
     public void submit(Operation operation, Completion done) {
         switch (operation) {
             case Operation.Write write -> appender.submit(writes, write, done);
-            case Operation.Read read -> {
-                try {
-                    writes.read(
-                            read.file(),
-                            () -> {
-                                files.submit(read, done);
-                                return read;
-                            });
-                } catch (IOException failure) {
-                    done.done(failure);
-                }
-            }
+            case Operation.Read read -> submitRead(read, done);
         }
+    }
+
+    private void submitRead(Operation.Read read, Completion done) {
+        FileOverlay overlay;
+        try {
+            overlay = writes.overlayOf(read.file());
+        } catch (IOException failure) {
+            done.done(failure);
+            return;
+        }
+        int start = read.target().position();
+        files.submit(
+                read,
+                failure -> {
+                    if (failure == null) {
+                        overlay.apply(read.position(), read.target(), start);
+                    }
+                    done.done(failure);
+                });
     }
 
     @Override
@@ -61,17 +69,23 @@ final class ReplicaDisk implements SparseDisk {
 
     @Override
     public long size(String file) throws IOException {
-        return writes.read(file, () -> files.size(file));
+        return Math.max(writes.overlayOf(file).size(), files.size(file));
     }
 
     @Override
     public int read(String file, long position, ByteBuffer target) throws IOException {
-        return writes.read(file, () -> files.read(file, position, target));
+        FileOverlay overlay = writes.overlayOf(file);
+        int start = target.position();
+        files.read(file, position, target);
+        return overlay.apply(position, target, start);
     }
 
     @Override
     public int readUncached(String file, long position, ByteBuffer target) throws IOException {
-        return writes.read(file, () -> files.readUncached(file, position, target));
+        FileOverlay overlay = writes.overlayOf(file);
+        int start = target.position();
+        files.readUncached(file, position, target);
+        return overlay.apply(position, target, start);
     }
 
     private void beforeChange(String file) throws IOException {
@@ -140,7 +154,17 @@ final class ReplicaDisk implements SparseDisk {
 
     @Override
     public boolean isSpaceExhausted() {
-        return health.usableBytes() == 0;
+        return health.isSpaceExhausted();
+    }
+
+    @Override
+    public long nanosWithRoom() {
+        return health.nanosWithRoom();
+    }
+
+    @Override
+    public void setRoomSignal(Runnable signal) {
+        writes.roomSignal = signal;
     }
 
     @Override

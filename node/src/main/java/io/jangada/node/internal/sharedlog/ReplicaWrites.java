@@ -18,6 +18,7 @@ import java.util.Map;
 final class ReplicaWrites {
     final long key;
     volatile Runnable failureSignal = () -> {};
+    volatile Runnable roomSignal = () -> {};
     private final Disk files;
     private final List<RedoRecord> records = new ArrayList<>();
 
@@ -27,13 +28,11 @@ final class ReplicaWrites {
     private long assignedLsn;
     private long acknowledgedLsn;
     private volatile boolean closed;
+    private volatile boolean detached;
     private volatile @Nullable IOException failure;
 
-    /** Held during I/O, and guards the field below. */
+    /** Held while the records are written. */
     private final Object io = new Object();
-
-    /** How many of the records a read of the files already sees. */
-    private int visible;
 
     ReplicaWrites(long key, Disk files) {
         this.key = key;
@@ -62,10 +61,35 @@ final class ReplicaWrites {
         return true;
     }
 
-    /** Takes no more writes, and returns the LSN of the last one that the log may hold. */
-    synchronized long close() {
+    /** Takes no more writes. */
+    synchronized void close() {
         closed = true;
+    }
+
+    /** The LSN of the last write that the log may hold. */
+    synchronized long assignedLsn() {
         return assignedLsn;
+    }
+
+    /**
+     * Gives up the directory of a closed replica, which may be deleted or replaced from now on. Its
+     * remaining records can only be spilled.
+     */
+    void detach() {
+        synchronized (io) {
+            fail(new IOException("replica " + key + " is closed"));
+            detached = true;
+        }
+    }
+
+    boolean isDetached() {
+        return detached;
+    }
+
+    void dropAll() {
+        synchronized (io) {
+            drop(records().size());
+        }
     }
 
     boolean isClosed() {
@@ -100,32 +124,22 @@ final class ReplicaWrites {
         return records.isEmpty();
     }
 
-    private synchronized List<RedoRecord> recordsFrom(int first) {
-        return List.copyOf(records.subList(first, records.size()));
+    private synchronized List<RedoRecord> records() {
+        return List.copyOf(records);
     }
 
     private synchronized void drop(int count) {
         records.subList(0, count).clear();
     }
 
-    interface FileRead<T> {
-        T run() throws IOException;
-    }
-
-    /**
-     * Runs a read of {@code file} that sees the acknowledged writes. It excludes a flush, which
-     * repeats older writes before those that have replaced them.
-     */
-    <T> T read(String file, FileRead<T> read) throws IOException {
+    /** The acknowledged writes that {@code file} may lack. Take them before reading the file. */
+    FileOverlay overlayOf(String file) throws IOException {
         if (lastLsn(file) == 0) {
-            return read.run();
+            return FileOverlay.EMPTY;
         }
-        synchronized (io) {
-            List<RedoRecord> unwritten = recordsFrom(visible);
-            write(unwritten, /* fsync= */ false);
-            visible += unwritten.size();
-            return read.run();
-        }
+        List<RedoRecord> all = records();
+        requireNoFailure(); // The records may have gone to a spill file.
+        return FileOverlay.of(file, all);
     }
 
     /** Makes the acknowledged writes durable in the files, and returns the LSN of the last. */
@@ -134,43 +148,50 @@ final class ReplicaWrites {
             List<RedoRecord> all;
             long lsn;
             synchronized (this) {
-                all = recordsFrom(0);
+                all = records();
                 lsn = acknowledgedLsn;
             }
-            // This repeats the visible ones, whose writeback may have failed while the file was
-            // closed.
-            write(all, /* fsync= */ true);
+            // Each attempt writes all of them, because a failed fsync leaves their pages clean.
+            write(all);
             drop(all.size());
-            visible = 0;
             return lsn;
         }
     }
 
-    /** Makes the acknowledged writes durable outside the ring. Throws only if spilling fails. */
+    /**
+     * Makes the acknowledged writes durable outside the ring. Throws only if the disk is full or
+     * spilling fails.
+     */
     void flushOrSpill(SpillFiles spills) throws IOException {
         synchronized (io) {
             try {
                 flush();
+            } catch (Disk.NoSpace full) {
+                throw full;
             } catch (IOException unwritten) {
-                List<RedoRecord> all = recordsFrom(0);
+                List<RedoRecord> all = records();
                 if (!all.isEmpty()) {
                     spills.write(key, all);
                     drop(all.size());
-                    visible = 0;
                 }
             }
         }
     }
 
-    private void write(List<RedoRecord> some, boolean fsync) throws IOException {
+    private void requireNoFailure() throws IOException {
         IOException earlier = failure;
         if (earlier != null) {
             throw new IOException(earlier.getMessage(), earlier);
         }
+    }
+
+    private void write(List<RedoRecord> all) throws IOException {
+        requireNoFailure();
         try {
-            RedoWriter.write(files, some, fsync);
+            RedoWriter.write(files, all);
+        } catch (Disk.NoSpace full) {
+            throw full; // The log and this list keep the records.
         } catch (IOException cause) {
-            // Not a NoSpace, which the journal would take for survivable.
             IOException fatal =
                     new IOException(
                             "copying from the shared log to the replica's files failed: "

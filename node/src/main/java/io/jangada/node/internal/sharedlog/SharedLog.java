@@ -56,12 +56,17 @@ public final class SharedLog implements AutoCloseable {
                         () -> {
                             appendSignal.run();
                             checkpointSignal.run();
-                        });
+                        },
+                        this::signalRoom);
         spills = new SpillFiles(disk);
         checkpointer =
                 new RedoCheckpointer(
                         health, checkpoint, spills, nanoTime, checkpointSignal, appendSignal);
         appender = new RedoAppender(disk, health, ring, checkpointer, appendSignal);
+    }
+
+    private void signalRoom() {
+        checkpointer.signalRoom();
     }
 
     /**
@@ -193,7 +198,8 @@ public final class SharedLog implements AutoCloseable {
      * again, unless the log or the directory had failed. The replica may be attached again.
      *
      * @throws IOException if the replica is attached, the log has failed, or {@code files} still
-     *     fail to take the writes that they failed to take earlier. Closes {@code files}
+     *     fail to take the writes that they failed to take earlier, as on a full disk. Closes
+     *     {@code files}
      */
     public Disk attach(long replicaKey, Disk files) throws IOException {
         ReplicaWrites writes = new ReplicaWrites(replicaKey, files);
@@ -202,7 +208,7 @@ public final class SharedLog implements AutoCloseable {
             checkpointer.add(writes);
             if (spills.has(replicaKey)) {
                 spills.replay(replicaKey, files);
-                discard(replicaKey);
+                deleteReplayedSpill(replicaKey);
             }
             return new ReplicaDisk(files, writes, health, appender, checkpointer);
         } catch (IOException failure) {
@@ -213,17 +219,34 @@ public final class SharedLog implements AutoCloseable {
         }
     }
 
-    /** Drops what the log keeps for a replica that is closed and durably deleted. */
+    private void deleteReplayedSpill(long replicaKey) throws IOException {
+        try {
+            spills.delete(replicaKey);
+        } catch (IOException failure) {
+            // A file that comes back after a crash must not find later writes to overwrite.
+            health.fail(failure);
+            throw failure;
+        }
+    }
+
+    /**
+     * Drops what the log keeps for a replica that is closed and durably deleted. Its key is never
+     * used again.
+     */
     public void discard(long replicaKey) throws IOException {
+        checkpointer.discard(replicaKey);
         if (spills.has(replicaKey)) {
             try {
                 spills.delete(replicaKey);
-            } catch (IOException failure) {
-                // A file that comes back after a crash must not find later writes to overwrite.
-                health.fail(failure);
-                throw failure;
+            } catch (Disk.NoSpace ignored) {
+                // The next start deletes the spill files of unknown replicas.
             }
         }
+    }
+
+    /** Whether the groups report a full disk. */
+    public boolean isDiskFull() {
+        return health.isSpaceLow();
     }
 
     /** Why the log takes no more writes from any group, or null while it does. */
@@ -231,12 +254,19 @@ public final class SharedLog implements AutoCloseable {
         return health.failure();
     }
 
-    /** Takes a checkpoint unless the log has failed, and unlocks it. Stop the parts first. */
+    /**
+     * Takes a checkpoint unless the log has failed or the disk is full, and unlocks the log. Stop
+     * the parts first.
+     */
     @Override
     public void close() throws IOException {
         try (disk) {
             if (health.failure() == null) {
-                checkpointer.checkpointNow();
+                try {
+                    checkpointer.checkpointNow();
+                } catch (Disk.NoSpace ignored) {
+                    // The next start replays the log.
+                }
                 health.fail(new IOException("it is closed"));
             }
         }

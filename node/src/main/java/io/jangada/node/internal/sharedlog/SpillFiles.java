@@ -1,7 +1,7 @@
 package io.jangada.node.internal.sharedlog;
 
+import io.jangada.node.internal.disk.DirectoryChanges;
 import io.jangada.node.internal.disk.DiskErrors;
-import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.storage.Disk;
 
@@ -38,7 +38,7 @@ record SpillFiles(Disk disk) {
             disk.write(temporary, at, chunk(bytes, at));
         }
         disk.force(temporary);
-        DualCopyFile.publish(disk, temporary, name(replicaKey));
+        DirectoryChanges.publish(disk, temporary, name(replicaKey));
     }
 
     private static ByteBuffer chunk(ByteBuffer bytes, int at) {
@@ -75,8 +75,7 @@ record SpillFiles(Disk disk) {
     }
 
     void delete(long replicaKey) throws IOException {
-        disk.delete(name(replicaKey));
-        disk.forceDirectory();
+        DirectoryChanges.delete(disk, name(replicaKey));
     }
 
     /** Deletes incomplete files, and those of other replicas than these. */

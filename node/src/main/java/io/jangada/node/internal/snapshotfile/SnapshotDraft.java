@@ -1,5 +1,6 @@
 package io.jangada.node.internal.snapshotfile;
 
+import io.jangada.node.internal.disk.DirectoryChanges;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Manifest;
@@ -190,8 +191,7 @@ public final class SnapshotDraft {
                 }
             }
             case PUBLISHING -> {
-                disk.rename(files.partialFile(), files.dataFile());
-                disk.forceDirectory();
+                DirectoryChanges.replace(disk, files.partialFile(), files.dataFile());
                 files.publish(disk, storageId, manifest());
                 return true;
             }

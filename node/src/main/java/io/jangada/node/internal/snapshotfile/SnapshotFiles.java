@@ -1,5 +1,6 @@
 package io.jangada.node.internal.snapshotfile;
 
+import io.jangada.node.internal.disk.DirectoryChanges;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.StorageId;
@@ -185,8 +186,7 @@ public record SnapshotFiles(long index, long term, boolean checkpoint) {
                     encodeCopy(storageId, encoded, copyNumber));
         }
         disk.force(temporaryManifestFile());
-        disk.rename(temporaryManifestFile(), manifestFile());
-        disk.forceDirectory();
+        DirectoryChanges.replace(disk, temporaryManifestFile(), manifestFile());
     }
 
     private static int copyBytes(int encoded) {
@@ -293,14 +293,13 @@ public record SnapshotFiles(long index, long term, boolean checkpoint) {
                 disk.delete(file);
             }
         }
-        disk.forceDirectory();
+        DirectoryChanges.syncIfRoom(disk); // Otherwise recovery sets the snapshot aside again.
     }
 
     /** Deletes the manifest first: recovery treats a data file without one as a leftover. */
     public void delete(Disk disk) throws IOException {
-        disk.delete(manifestFile());
-        disk.forceDirectory();
+        DirectoryChanges.delete(disk, manifestFile());
         disk.delete(dataFile());
-        disk.forceDirectory();
+        DirectoryChanges.syncIfRoom(disk);
     }
 }

@@ -34,6 +34,8 @@ public final class SnapshotInventory {
     /** The checkpoints that are of no use, because the state machine lacks their entries. */
     public final List<SnapshotFiles> unreached = new ArrayList<>();
 
+    private final List<Manifest> unreachedManifests = new ArrayList<>();
+
     /** The files of the readable manifests that belong to checkpoints. */
     private final List<SnapshotFiles> checkpoints = new ArrayList<>();
 
@@ -83,6 +85,7 @@ public final class SnapshotInventory {
         for (Manifest manifest : List.copyOf(complete)) {
             if (filesOf(manifest).checkpoint() && manifest.index() > machineIndex) {
                 unreached.add(filesOf(manifest));
+                unreachedManifests.add(manifest);
                 complete.remove(manifest);
             }
         }
@@ -191,6 +194,16 @@ public final class SnapshotInventory {
             checkpoint.delete(disk);
         }
         unreached.clear();
+        unreachedManifests.clear();
+    }
+
+    /** Like {@link #deleteUnreached}, for a running member, whose disk may be full. */
+    public void abandonUnreached(AbandonedSnapshots abandoned) {
+        for (Manifest manifest : unreachedManifests) {
+            abandoned.add(new AbandonedSnapshots.Snapshot(filesOf(manifest), manifest), null);
+        }
+        unreached.clear();
+        unreachedManifests.clear();
     }
 
     /**

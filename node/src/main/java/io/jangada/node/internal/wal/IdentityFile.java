@@ -2,6 +2,7 @@ package io.jangada.node.internal.wal;
 
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.disk.DualCopyFile;
+import io.jangada.node.internal.disk.DualCopyWriter;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
@@ -27,12 +28,12 @@ public final class IdentityFile {
     public static final String FILE = "identity";
     private static final int INITIAL_CLUSTER_BYTES_MAX = 2048;
 
-    private final Disk disk;
+    private final DualCopyWriter writer;
     private Content content;
     private long sequence;
 
     private IdentityFile(Disk disk, Content content, long sequence) {
-        this.disk = disk;
+        this.writer = new DualCopyWriter(disk, FILE);
         this.content = content;
         this.sequence = sequence;
     }
@@ -224,8 +225,8 @@ public final class IdentityFile {
 
     /** Rewrites both copies durably, {@code first} (0 or 1) before the other. */
     public void write(Content next, int first) throws IOException {
-        DualCopyFile.rewrite(disk, FILE, first, next.toBlock(sequence + 1));
-        sequence++;
+        MetadataBlock block = next.toBlock(++sequence); // A failed write may have used its number.
+        writer.write(first, () -> block);
         content = next;
     }
 

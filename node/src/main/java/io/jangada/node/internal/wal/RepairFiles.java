@@ -1,5 +1,6 @@
 package io.jangada.node.internal.wal;
 
+import io.jangada.node.internal.disk.DirectoryChanges;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FileWindow;
 import io.jangada.node.internal.disk.StorageId;
@@ -203,7 +204,7 @@ public final class RepairFiles {
         Batch batch = unwritten.get();
         if (batch != null && (!diskFull || now - diskFullAtNanos >= DISK_FULL_PAUSE_NANOS)) {
             String file = PREFIX + "%016x".formatted(nextNumber);
-            diskFull = !tryWrite(batch);
+            diskFull = !tryWrite(batch, file);
             diskFullAtNanos = now;
             if (!diskFull) {
                 publish(batch, file);
@@ -214,15 +215,19 @@ public final class RepairFiles {
             if (each.getValue() < firstIndex) {
                 String file = each.getKey();
                 copies.values().removeIf(copy -> copy.inMemory == null && copy.file.equals(file));
+                try {
+                    disk.delete(file);
+                } catch (Disk.NoSpace full) {
+                    return false;
+                }
                 lastIndexes.remove(file);
-                disk.delete(file);
                 return true;
             }
         }
         return false;
     }
 
-    private boolean tryWrite(Batch batch) throws IOException {
+    private boolean tryWrite(Batch batch, String file) throws IOException {
         int bytes = 0;
         for (Payload payload : batch.payloads) {
             bytes += WalRecordHeader.recordBytes(payload.size());
@@ -244,15 +249,14 @@ public final class RepairFiles {
             disk.create(TMP_FILE, bytes);
             disk.write(TMP_FILE, 0, records.clear());
             disk.force(TMP_FILE);
+            DirectoryChanges.publish(disk, TMP_FILE, file);
             return true;
         } catch (Disk.NoSpace full) {
             return false;
         }
     }
 
-    private void publish(Batch batch, String file) throws IOException {
-        disk.rename(TMP_FILE, file);
-        disk.forceDirectory();
+    private void publish(Batch batch, String file) {
         nextNumber++;
         lastIndexes.put(file, batch.entries.last());
         for (Copy copy : batch.copies) {

@@ -72,12 +72,13 @@ public final class VoteFile {
     }
 
     public void save(HardState hardState) {
+        writeTimer.onQueued();
         queue.add(hardState);
         wal.listener().due(Lane.VOTE);
     }
 
-    /** How long the two writes in flight have taken so far; 0 if there are none. */
-    public long writeInFlightNanos(long now) {
+    /** How long queued states have waited without any becoming durable. */
+    long writeInFlightNanos(long now) {
         return writeTimer.elapsedNanos(now);
     }
 
@@ -94,7 +95,6 @@ public final class VoteFile {
         for (HardState next = queue.poll(); next != null; next = queue.poll()) {
             saving.add(next);
         }
-        writeTimer.start();
         // A later state implies every promise of an earlier one, so only the last is written.
         write(0, new Content(saving.getLast(), durable));
         return true;
@@ -121,7 +121,7 @@ public final class VoteFile {
             write(1, content);
             return;
         }
-        writeTimer.stop();
+        writeTimer.onProgress(saving.size());
         durableSequence = durableSequence() + 1;
         List<HardState> saved = saving;
         saving = List.of();

@@ -56,13 +56,18 @@ public final class WalAppender {
     private boolean unproven;
 
     private boolean proving;
+    private long submittedAtNanos;
     private long syncedAtNanos;
+    private int encodedRequests;
     private long encodedWrite;
     private long encodedBytes;
 
     private volatile long durableOrdinal;
     private volatile long persistedWrite;
     private volatile long activeBytes;
+
+    /** Whether the next request waits for the prepare lane, which may wait for free space. */
+    private volatile boolean awaitsPrepareLane;
 
     WalAppender(
             WalContext wal,
@@ -144,6 +149,7 @@ public final class WalAppender {
     private void enqueue(WriteRequest request) {
         account.charge(request.bytes);
         queuedBytes.addAndGet(request.bytes);
+        writeTimer.onQueued();
         requests.add(request);
         wal.listener().due(Lane.APPEND);
     }
@@ -164,9 +170,13 @@ public final class WalAppender {
         return activeBytes;
     }
 
-    /** How long the write in flight has taken so far; 0 if there is none. */
-    public long writeInFlightNanos(long now) {
-        return writeTimer.elapsedNanos(now);
+    /** How long queued requests have seen no progress, other than for lack of space. */
+    long writeInFlightNanos(long now) {
+        long withRoomNanos =
+                awaitsPrepareLane
+                        ? Math.min(preallocator.nanosWithRoom(), compactor.nanosWithRoom())
+                        : Long.MAX_VALUE;
+        return Math.min(withRoomNanos, writeTimer.elapsedNanos(now));
     }
 
     /** The ordinal of the last fsynced record. */
@@ -201,12 +211,17 @@ public final class WalAppender {
         encode();
         if (batch.isEmpty()) {
             if (awaitsFormatUpgrade() || !rollSegment()) {
+                awaitsPrepareLane = true;
                 return false;
             }
             encode();
         }
+        if (awaitsPrepareLane) {
+            writeTimer.onProgress(0);
+            awaitsPrepareLane = false;
+        }
         writing = true;
-        writeTimer.start();
+        submittedAtNanos = wal.now();
         wal.disk().submit(new Disk.Operation.Write(segment.file, batch.pieces()), this::onWritten);
         return true;
     }
@@ -214,6 +229,7 @@ public final class WalAppender {
     private void encode() {
         batch.begin(segment, durableOrdinal, chain);
         encodedBytes = 0;
+        encodedRequests = 0;
         // Record the vote file's sequence number, so that recovery detects a rolled-back vote file
         // (R7).
         long vote = votes.durableSequence();
@@ -226,6 +242,7 @@ public final class WalAppender {
                 return;
             }
             taken.remove();
+            encodedRequests++;
             encodedWrite = request.write;
             encodedBytes += request.bytes;
         }
@@ -288,7 +305,6 @@ public final class WalAppender {
 
     private void onWritten(@Nullable IOException failure) {
         writing = false;
-        writeTimer.stop();
         if (wal.hasFailed()) {
             return;
         }
@@ -302,10 +318,11 @@ public final class WalAppender {
         batch.trim(proving);
         unproven = !proving;
         syncedAtNanos = wal.now();
+        writeTimer.onProgress(encodedRequests);
         activeBytes = segment.usedBytes();
         account.release(encodedBytes);
         queuedBytes.addAndGet(-encodedBytes);
-        wal.listener().fsynced(syncedAtNanos - writeTimer.startNanos());
+        wal.listener().fsynced(syncedAtNanos - submittedAtNanos);
         if (encodedWrite > persistedWrite) {
             persistedWrite = encodedWrite;
             wal.listener().persisted(encodedWrite);

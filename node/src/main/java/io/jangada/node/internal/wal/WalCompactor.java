@@ -1,5 +1,8 @@
 package io.jangada.node.internal.wal;
 
+import io.jangada.node.internal.disk.DirectoryChanges;
+import io.jangada.node.internal.disk.NoSpaceBackoff;
+import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Lane;
 
 import org.jspecify.annotations.Nullable;
@@ -13,13 +16,15 @@ import java.util.concurrent.atomic.AtomicReference;
  * Lane#PREPARE}.
  *
  * <p>It first records the new start of the log durably in the identity file and then deletes one
- * file per step, so recovery knows that files left by a crash are obsolete.
+ * file per step, so recovery knows that files left by a crash are obsolete. A step that finds the
+ * disk full is repeated later.
  *
  * <p>The atomic and volatile fields carry requests from the Raft thread and the append lane.
  */
 public final class WalCompactor {
     private final WalContext wal;
     private final VoteFile votes;
+    private final NoSpaceBackoff backoff;
     private final AtomicReference<@Nullable CompactionRequest> pending = new AtomicReference<>();
     private final ArrayDeque<String> filesToDelete = new ArrayDeque<>();
     private volatile boolean upgradeRequested;
@@ -28,6 +33,7 @@ public final class WalCompactor {
     WalCompactor(WalContext wal, VoteFile votes) {
         this.wal = wal;
         this.votes = votes;
+        this.backoff = new NoSpaceBackoff(wal.nanoTime(), WalSegmentPreallocator.BACKOFF_MAX_NANOS);
         this.formatUpgraded = wal.opened().identity().content().base() != null;
     }
 
@@ -67,47 +73,66 @@ public final class WalCompactor {
         return formatUpgraded;
     }
 
+    /** Whether a step waits for free space. Any thread. */
+    boolean isDiskFull() {
+        return backoff.isRefused();
+    }
+
+    /** The nanoseconds since a step last waited for free space; 0 while one does. Any thread. */
+    long nanosWithRoom() {
+        return backoff.nanosWithRoom();
+    }
+
     /** Does one step, given the last fsynced record ordinal and the last fsynced append number. */
     public boolean doWork(long durable, long persisted) {
-        if (wal.hasFailed()) {
+        if (wal.hasFailed() || backoff.nanosUntilRetry() > 0) {
             return false;
         }
         try {
-            if (upgradeRequested && !formatUpgraded) {
-                wal.opened().identity().writeBase(WalBase.NONE, durable);
-                formatUpgraded = true;
-                wal.listener().due(Lane.APPEND);
-                return true;
-            }
-            return !filesToDelete.isEmpty() ? deleteNextFile() : advanceBase(durable, persisted);
+            boolean worked = step(durable, persisted);
+            backoff.onSucceeded();
+            return worked;
+        } catch (Disk.NoSpace full) {
+            backoff.onRefused();
         } catch (IOException failure) {
             wal.fail("log compaction failed", failure);
-            return false;
         }
+        return false;
+    }
+
+    private boolean step(long durable, long persisted) throws IOException {
+        if (upgradeRequested && !formatUpgraded) {
+            wal.opened().identity().writeBase(WalBase.NONE, durable);
+            formatUpgraded = true;
+            wal.listener().due(Lane.APPEND);
+            return true;
+        }
+        return !filesToDelete.isEmpty() ? deleteNextFile() : advanceBase(durable, persisted);
     }
 
     private boolean deleteNextFile() throws IOException {
-        wal.disk().delete(filesToDelete.remove());
+        wal.disk().delete(filesToDelete.element());
+        filesToDelete.remove();
         if (filesToDelete.isEmpty()) {
-            wal.disk().forceDirectory();
+            DirectoryChanges.syncIfRoom(wal.disk());
         }
         return true;
     }
 
     private boolean advanceBase(long durable, long persisted) throws IOException {
         CompactionRequest request = pending.get();
-        if (request == null || request.write > persisted || !pending.compareAndSet(request, null)) {
+        if (request == null || request.write > persisted) {
             return false;
         }
         WalBase base =
                 wal.opened().boundaries().compactionBase(request.upTo, votes.durableSequence());
-        if (base == null) {
-            return false;
+        if (base != null) {
+            wal.opened().identity().writeBase(base, durable);
+            formatUpgraded = true;
+            wal.opened().entryIndex().dropSegmentsBefore(base.segment());
+            filesToDelete.addAll(wal.opened().boundaries().dropSegmentsBefore(base.segment()));
         }
-        wal.opened().identity().writeBase(base, durable);
-        formatUpgraded = true;
-        wal.opened().entryIndex().dropSegmentsBefore(base.segment());
-        filesToDelete.addAll(wal.opened().boundaries().dropSegmentsBefore(base.segment()));
-        return true;
+        pending.compareAndSet(request, null); // Last, so that a full disk does not lose it.
+        return base != null;
     }
 }

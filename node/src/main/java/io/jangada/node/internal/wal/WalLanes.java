@@ -1,5 +1,6 @@
 package io.jangada.node.internal.wal;
 
+import io.jangada.node.internal.disk.SparseDisk;
 import io.jangada.node.storage.Lane;
 
 import java.io.IOException;
@@ -62,6 +63,19 @@ public final class WalLanes {
         return Math.min(usualNanos, nanos);
     }
 
+    /** Whether the log's upkeep waits for free space. Any thread. */
+    public boolean isDiskFull() {
+        return preallocator.isDiskFull() || compactor.isDiskFull();
+    }
+
+    /** The longer time for which the log or the vote has been stalled. Any thread. */
+    public long writeInFlightNanos(long now) {
+        long nanos = Math.max(appender.writeInFlightNanos(now), votes.writeInFlightNanos(now));
+        return wal.disk() instanceof SparseDisk sparse
+                ? Math.min(nanos, sparse.nanosWithRoom())
+                : nanos;
+    }
+
     /** One of many members checks the disk only when it writes. */
     private long idlePollNanos() {
         return wal.budget().isShared() ? Long.MAX_VALUE : IDLE_POLL_NANOS;
@@ -83,7 +97,7 @@ public final class WalLanes {
 
     private boolean isIdle() {
         return wal.now() - seenAtNanos >= IDLE_AFTER_NANOS
-                && !preallocator.isDiskFull()
+                && !isDiskFull()
                 && !wal.opened().repairs().hasUnwritten();
     }
 

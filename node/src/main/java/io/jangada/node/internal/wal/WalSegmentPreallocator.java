@@ -1,5 +1,7 @@
 package io.jangada.node.internal.wal;
 
+import io.jangada.node.internal.disk.DirectoryChanges;
+import io.jangada.node.internal.disk.NoSpaceBackoff;
 import io.jangada.node.internal.disk.SparseDisk;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Lane;
@@ -22,30 +24,32 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class WalSegmentPreallocator {
     public static final String TMP_FILE = "spare.tmp";
 
-    /** The first retry delay on a full disk; it doubles up to the maximum. */
-    private static final long BACKOFF_MIN_NANOS = 250_000_000L;
-
-    private static final long BACKOFF_MAX_NANOS = 4_000_000_000L;
+    /** The longest delay between two attempts on a full disk. */
+    static final long BACKOFF_MAX_NANOS = 4_000_000_000L;
 
     private final WalContext wal;
     private final @Nullable SparseDisk sparse;
+    private final NoSpaceBackoff backoff;
     private final AtomicReference<@Nullable WalSegment> ready = new AtomicReference<>();
 
     /** Becomes the ready segment once a later one exists, so that segments are used in order. */
     private @Nullable WalSegment reserve;
 
     private long nextNumber;
-    private long lastAttemptNanos;
-    private long backoffNanos;
-    private volatile boolean diskFull;
+
+    /** The segment whose file is durable, while the identity file has yet to name it. */
+    private @Nullable WalSegment unregistered;
+
     private volatile long usableBytes = Long.MAX_VALUE;
     private volatile long checkedAtNanos;
 
     WalSegmentPreallocator(WalContext wal) {
         this.wal = wal;
+        this.backoff = new NoSpaceBackoff(wal.nanoTime(), BACKOFF_MAX_NANOS);
         this.sparse = wal.disk() instanceof SparseDisk disk ? disk : null;
         if (sparse != null) {
             sparse.setFailureSignal(() -> wal.listener().due(Lane.PREPARE));
+            sparse.setRoomSignal(() -> wal.listener().due(Lane.APPEND));
         }
         this.reserve = wal.opened().reserve();
         WalSegment highest = reserve == null ? wal.opened().segment() : reserve;
@@ -61,12 +65,17 @@ public final class WalSegmentPreallocator {
     }
 
     public boolean isDiskFull() {
-        return diskFull || (sparse != null && sparse.isSpaceLow());
+        return backoff.isRefused() || (sparse != null && sparse.isSpaceLow());
     }
 
     /** Whether the disk has no blocks for the holes of a sparse segment. */
     boolean isSpaceExhausted() {
         return sparse != null && sparse.isSpaceExhausted();
+    }
+
+    /** The nanoseconds since the next segment last failed to fit; 0 while it does not fit. */
+    long nanosWithRoom() {
+        return backoff.nanosWithRoom();
     }
 
     /** The free space of the disk at the last {@link #checkDisk}. */
@@ -76,28 +85,33 @@ public final class WalSegmentPreallocator {
 
     /** Segments were deleted, so the next turn tries a full disk again without a pause. */
     public void retryNow() {
-        lastAttemptNanos = wal.now() - backoffNanos;
+        backoff.retryNow();
     }
 
     /** Does one step; {@code durable} is the last fsynced record ordinal. */
     public boolean doWork(long durable) {
-        if (!checkDisk() || ready.get() != null || isBackingOff()) {
+        if (!checkDisk() || ready.get() != null || backoff.nanosUntilRetry() > 0) {
             return false;
         }
-        WalSegment segment = new WalSegment(nextNumber, wal.limits());
+        WalSegment segment =
+                unregistered == null ? new WalSegment(nextNumber, wal.limits()) : unregistered;
         try {
-            if (!tryCreate(segment)) {
-                return false;
+            if (unregistered == null) {
+                create(segment);
+                unregistered = segment;
             }
-            wal.disk().rename(TMP_FILE, segment.file);
-            wal.disk().forceDirectory();
             // Register the segment before its first use, so that recovery notices if it goes
             // missing.
             wal.opened().identity().registerSegment(segment.number, durable);
+        } catch (Disk.NoSpace full) {
+            backoff.onRefused();
+            return false;
         } catch (IOException failure) {
             wal.fail("preallocating " + segment.file + " failed", failure);
             return false;
         }
+        backoff.onSucceeded();
+        unregistered = null;
         nextNumber++;
         if (reserve != null) {
             ready.set(reserve);
@@ -136,25 +150,14 @@ public final class WalSegmentPreallocator {
         }
     }
 
-    private boolean isBackingOff() {
-        return diskFull && wal.now() - lastAttemptNanos < backoffNanos;
-    }
-
-    /**
-     * Creates the segment's temporary file; returns false, having deleted it, if the disk is full.
-     */
-    private boolean tryCreate(WalSegment segment) throws IOException {
+    /** Creates the segment's file durably. Each attempt starts from nothing. */
+    private void create(WalSegment segment) throws IOException {
         try {
             segment.create(wal.disk(), TMP_FILE, wal.storageId());
-            diskFull = false;
-            return true;
+            DirectoryChanges.publish(wal.disk(), TMP_FILE, segment.file);
         } catch (Disk.NoSpace full) {
-            backoffNanos =
-                    diskFull ? Math.min(2 * backoffNanos, BACKOFF_MAX_NANOS) : BACKOFF_MIN_NANOS;
-            lastAttemptNanos = wal.now();
-            diskFull = true;
             deletePartialSpare(wal.disk());
-            return false;
+            throw full;
         }
     }
 

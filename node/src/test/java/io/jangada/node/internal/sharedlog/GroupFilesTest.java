@@ -8,13 +8,13 @@ import io.jangada.node.internal.thread.Placement;
 import io.jangada.node.internal.thread.Scheduler;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
-import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -29,7 +29,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -142,28 +141,24 @@ class GroupFilesTest {
     }
 
     @Test
-    void flushWaitsForAReadOfAFileThatItRewrites(@TempDir Path root) throws Exception {
+    void readSeesLoggedWritesBeyondTheEndOfTheFileWithoutWritingThem(@TempDir Path root)
+            throws Exception {
         try (Disk disk = new GroupFiles(2).open(root)) {
             disk.create("count", 8);
             ReplicaWrites writes = new ReplicaWrites(1, disk);
-            Disk.Piece piece = new Disk.Piece(0, ByteBuffer.allocate(8).putLong(0, 7));
+            Disk.Piece piece = new Disk.Piece(16, ByteBuffer.allocate(8).putLong(0, 7));
             writes.acknowledge(
                     RedoRecord.of(1, new Disk.Operation.Write("count", List.of(piece))),
                     "count",
                     1);
-            FutureTask<Long> flush = new FutureTask<>(writes::flush);
-            boolean flushedMeanwhile =
-                    writes.read(
-                            "count",
-                            () -> {
-                                Thread checkpoint = Thread.ofPlatform().start(flush);
-                                Await.until(() ->
-                                        flush.isDone()
-                                                || checkpoint.getState() == Thread.State.BLOCKED);
-                                return flush.isDone();
-                            });
-            assertThat(flushedMeanwhile).isFalse();
-            assertThat(flush.get()).isOne();
+            ByteBuffer target = ByteBuffer.allocate(40).putLong(-1).putLong(16, -1);
+            FileOverlay overlay = writes.overlayOf("count");
+            disk.read("count", 0, target);
+
+            assertThat(overlay.apply(0, target, 8)).isEqualTo(24);
+            assertThat(target.flip().asLongBuffer())
+                    .isEqualTo(LongBuffer.wrap(new long[] {-1, 0, 0, 7}));
+            assertThat(disk.size("count")).isEqualTo(8);
         }
     }
 }
