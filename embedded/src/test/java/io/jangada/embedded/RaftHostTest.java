@@ -8,6 +8,7 @@ import io.jangada.embedded.internal.group.CatalogEntry;
 import io.jangada.embedded.internal.group.GroupCoordinator;
 import io.jangada.embedded.internal.group.HostRequest;
 import io.jangada.embedded.internal.group.HostRequest.Step;
+import io.jangada.node.storage.Disk;
 import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
 
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 
@@ -190,5 +192,26 @@ class RaftHostTest extends HostTestBase {
         assertThatThrownBy(() -> start(a)).hasMessageContaining("holds 1000 groups");
         hosts.put(a, builder(a).memoryBudget(125 << 20).start());
         assertThat(LongStream.range(0, 1000).map(group -> add(a, group, 1)).sum()).isEqualTo(1000);
+    }
+
+    @Test
+    void opensAReplicaThatMetAFullDiskByItself() throws IOException {
+        start(a);
+        host(a).createGroup(1, List.of(a)).join();
+        add(a, 1, 5);
+        AtomicBoolean full = new AtomicBoolean(true);
+        factory =
+                replica -> {
+                    if (full.getAndSet(false)) {
+                        throw new Disk.NoSpace("no space left on device", null);
+                    }
+                    return RaftNode.builder(new Counter());
+                };
+        stop(a);
+        start(a);
+
+        Await.until(() -> host(a).failedGroups().isEmpty());
+        assertThat(full).isFalse();
+        assertThat(add(a, 1, 0)).isEqualTo(5);
     }
 }

@@ -7,6 +7,7 @@ import io.jangada.node.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -319,15 +320,33 @@ public final class GroupCatalog {
     private void store(CatalogEntry entry) throws IOException {
         String file = fileName(entry.group(), entry.key());
         String temporary = file + TEMPORARY;
-        disk.create(temporary, 0);
-        disk.write(temporary, 0, StandardCharsets.UTF_8.encode(entry.encode()));
-        disk.force(temporary);
-        disk.rename(temporary, file);
-        disk.forceDirectory();
+        try {
+            disk.create(temporary, 0);
+            disk.write(temporary, 0, StandardCharsets.UTF_8.encode(entry.encode()));
+            disk.force(temporary);
+            disk.rename(temporary, file);
+            disk.forceDirectory();
+        } catch (IOException failure) {
+            deleteAfter(failure, temporary);
+            if (!Objects.equals(keys.get(entry.group()), entry.key())) {
+                deleteAfter(failure, file); // The next start would prefer it to later changes.
+            }
+            throw failure;
+        }
         publish(entry);
         Long previous = keys.put(entry.group(), entry.key());
         if (previous != null && previous != entry.key()) {
             disk.delete(fileName(entry.group(), previous));
+        }
+    }
+
+    private void deleteAfter(IOException failure, String file) {
+        try {
+            disk.delete(file);
+        } catch (NoSuchFileException ignored) {
+            // The failure came before its creation or after its rename.
+        } catch (IOException second) {
+            failure.addSuppressed(second);
         }
     }
 

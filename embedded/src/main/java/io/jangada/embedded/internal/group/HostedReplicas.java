@@ -11,6 +11,7 @@ import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.transport.Addresses;
 
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,9 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -39,6 +43,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class HostedReplicas<R> {
     private static final Duration START_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration REOPEN_PAUSE = Duration.ofSeconds(2);
 
     private final HostStorage storage;
     private final GroupCatalog catalog;
@@ -55,6 +60,9 @@ public final class HostedReplicas<R> {
 
     /** The directories that a member or a state machine may still use. */
     private final Map<Long, ReplicaDirectory> inUse = new ConcurrentHashMap<>();
+
+    /** The live replicas that a full disk has kept from opening, each with one pending retry. */
+    private final Set<Long> awaitingRoom = ConcurrentHashMap.newKeySet();
 
     private final AtomicLong changes = new AtomicLong();
 
@@ -239,18 +247,53 @@ public final class HostedReplicas<R> {
             failures.put(group, reason);
             nodes.remove(group);
             opener.log(group).log(Level.ERROR, "cannot be opened: " + reason, failure);
+            boolean isDiskFull = DiskErrors.isCausedByFullDisk(failure);
+            if (isDiskFull && catalog.get(group).isLive() && awaitingRoom.add(group)) {
+                scheduleReopen(group);
+            }
             throw RaftExceptions.of(
-                    FailureReason.STOPPED,
+                    isDiskFull ? FailureReason.NO_SPACE : FailureReason.STOPPED,
                     "group " + group + " cannot be opened: " + reason,
                     false,
                     failure);
         }
     }
 
+    private void scheduleReopen(long group) {
+        Runnable step =
+                () -> {
+                    var unused = tasks.submit(group, () -> reopenIfRoom(group));
+                };
+        var unused =
+                gate.environment()
+                        .timer()
+                        .schedule(step, REOPEN_PAUSE.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns whether the replica has started. An operator may have dealt with it meanwhile. */
+    private boolean reopenIfRoom(long group) {
+        boolean wanted =
+                gate.stopped() == null && catalog.get(group).isLive() && !nodes.containsKey(group);
+        if (wanted && storage.log().isDiskFull()) {
+            scheduleReopen(group);
+            return false;
+        }
+        awaitingRoom.remove(group);
+        if (wanted) {
+            open(group);
+        }
+        return wanted;
+    }
+
     /** Closes the replica, and returns its directory, which the caller closes. */
     ReplicaDirectory acquire(long group) throws IOException {
         stop(group, "was closed");
-        ReplicaDirectory directory = new ReplicaDirectory(storage, group);
+        // A step precedes the one that closes the replica. The boot guard reports its own failure.
+        Executor steps =
+                write -> {
+                    var unused = tasks.submit(group, Executors.callable(write, true));
+                };
+        ReplicaDirectory directory = new ReplicaDirectory(storage, group, steps);
         inUse.put(group, directory);
         return directory;
     }

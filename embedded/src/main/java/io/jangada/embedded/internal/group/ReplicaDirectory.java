@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -22,6 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class ReplicaDirectory extends LibraryDirectory {
     private final HostStorage storage;
     private final long group;
+    private final Executor writeExecutor;
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private final AtomicBoolean closing = new AtomicBoolean();
     private volatile Runnable closeMachine = () -> {};
@@ -30,10 +32,16 @@ public final class ReplicaDirectory extends LibraryDirectory {
     private boolean isNew;
     private @Nullable DeferredSyncDisk unsynced;
 
+    /** For a replica whose member does not start. */
     public ReplicaDirectory(HostStorage storage, long group) {
+        this(storage, group, Runnable::run);
+    }
+
+    ReplicaDirectory(HostStorage storage, long group, Executor writeExecutor) {
         super(storage.directory().replica(group));
         this.storage = storage;
         this.group = group;
+        this.writeExecutor = writeExecutor;
     }
 
     public Path machineDirectory() {
@@ -111,6 +119,11 @@ public final class ReplicaDirectory extends LibraryDirectory {
     @Override
     public boolean hasPeersFile() {
         return false;
+    }
+
+    @Override
+    public Executor writeExecutor() {
+        return writeExecutor;
     }
 
     @Override

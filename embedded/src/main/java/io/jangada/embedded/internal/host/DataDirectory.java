@@ -12,6 +12,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.Executor;
 
 /**
  * A member's data directory. The file {@code cluster} holds the {@link ClusterRecord}; {@code
@@ -56,6 +57,11 @@ public abstract class DataDirectory<E extends Exception> implements Closeable {
      */
     public boolean hasPeersFile() {
         return true;
+    }
+
+    /** Runs the rare writes that the Raft thread asks for outside the log; by default, at once. */
+    public Executor writeExecutor() {
+        return Runnable::run;
     }
 
     /** The sizes of the files and buffers of the storage. */

@@ -12,6 +12,7 @@ import io.jangada.node.internal.advice.GuardWording;
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.internal.advice.Wording;
+import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.node.internal.thread.HandOver;
 import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.node.storage.Identity;
@@ -112,9 +113,14 @@ public final class Host<E extends Exception> implements Closeable {
             return plan.run(own);
         } catch (IOException refused) {
             StartRefusal refusal = StartRefusedException.refusalOf(refused);
-            throw directory.refusal(
-                    application.explainRefusal(
-                            own, refusal, refusal.describe(directory.wording())));
+            E failure =
+                    directory.refusal(
+                            application.explainRefusal(
+                                    own, refusal, refusal.describe(directory.wording())));
+            if (DiskErrors.isCausedByFullDisk(refused)) {
+                failure.initCause(refused);
+            }
+            throw failure;
         }
     }
 
@@ -152,6 +158,7 @@ public final class Host<E extends Exception> implements Closeable {
                             Chance.system()::bits,
                             environment.clock()::now);
             GuardWording.set(guard, directory.wording());
+            guard.setWriteExecutor(directory.writeExecutor());
             return guard;
         } catch (IOException unusable) {
             E refusal =

@@ -15,12 +15,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 class GroupCatalogTest {
     private static final CatalogEntry FOUNDER = founder(7);
@@ -82,6 +89,34 @@ class GroupCatalogTest {
             change.apply(open());
         }
         return open();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"write", "rename", "forceDirectory"})
+    void reservationOnAFullDiskLeavesNoFile(String refused) throws IOException {
+        AtomicBoolean full = new AtomicBoolean();
+        InvocationHandler handler =
+                (proxy, method, arguments) -> {
+                    if (full.get() && method.getName().equals(refused)) {
+                        throw new Disk.NoSpace("no space left on device", null);
+                    }
+                    try {
+                        return method.invoke(disk, arguments);
+                    } catch (InvocationTargetException thrown) {
+                        throw Objects.requireNonNull(thrown.getCause());
+                    }
+                };
+        Object filling =
+                Proxy.newProxyInstance(
+                        Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, handler);
+        GroupCatalog catalog = GroupCatalog.open((Disk) filling, 2, 3);
+        full.set(true);
+        assertThatThrownBy(() -> catalog.reserve(FOUNDER)).isInstanceOf(Disk.NoSpace.class);
+        assertThat(disk.list()).isEmpty();
+
+        full.set(false);
+        catalog.reserve(FOUNDER);
+        assertThat(open().get(7).state()).isEqualTo(State.RESERVED);
     }
 
     @Test
