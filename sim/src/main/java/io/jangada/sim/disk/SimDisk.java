@@ -71,8 +71,8 @@ public final class SimDisk implements Disk {
         IO_ERROR,
 
         /**
-         * A create or a write finds the disk full, possibly halfway through. An fsync fails as with
-         * {@link #IO_ERROR}.
+         * A create or a write finds the disk full, possibly halfway through. A rename has no
+         * effect. An fsync fails as with {@link #IO_ERROR}.
          */
         NO_SPACE,
 
@@ -112,6 +112,11 @@ public final class SimDisk implements Disk {
          * operations on the directory.
          */
         Fault next(Kind kind, String file);
+
+        /** Returns whether other programs have taken all the free space that the disk reports. */
+        default boolean hidesFreeSpace() {
+            return false;
+        }
 
         /** Returns the nanoseconds until a submitted operation completes. */
         default long latency(Kind kind, String file, long bytes) {
@@ -258,13 +263,17 @@ public final class SimDisk implements Disk {
         boolean fails = fault == Fault.IO_ERROR || fault == Fault.NO_SPACE;
         directory.persist(() -> !fails || random.happens(0.5));
         if (fails) {
-            throw failed(fault, Kind.FORCE_DIRECTORY, "");
+            throw fault == Fault.IO_ERROR
+                    ? failed(fault, Kind.FORCE_DIRECTORY, "")
+                    : noSpace(true, Kind.FORCE_DIRECTORY, "");
         }
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        begin(Kind.RENAME, from);
+        if (begin(Kind.RENAME, from) == Fault.NO_SPACE) {
+            throw noSpace(true, Kind.RENAME, from);
+        }
         directory.change(new DirectoryEntries.EntryChange(from, to, directory.inode(from)));
     }
 
@@ -388,6 +397,9 @@ public final class SimDisk implements Disk {
 
     @Override
     public long usableBytes() {
+        if (faults.hidesFreeSpace()) {
+            return 0;
+        }
         return capacityBytes == Long.MAX_VALUE
                 ? capacityBytes
                 : Math.max(0, capacityBytes - usedBytes());

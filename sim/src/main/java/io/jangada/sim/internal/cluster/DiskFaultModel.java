@@ -44,6 +44,7 @@ public final class DiskFaultModel implements SimDisk.Faults {
     private long tailLostUntil;
     private int operationsLeft = -1;
     private boolean faulted;
+    private @Nullable SharedDiskSpace sharedSpace;
 
     private enum VoteWrites {
         UNWATCHED,
@@ -70,6 +71,20 @@ public final class DiskFaultModel implements SimDisk.Faults {
 
     void setFullUntil(long until) {
         fullUntil = until;
+    }
+
+    boolean isSlowOrFullSince(long time) {
+        return Math.max(slowUntil, fullUntil) > time;
+    }
+
+    /** Puts the directory on a host's disk. Its being full is no fault that excuses a stop. */
+    void share(SharedDiskSpace space) {
+        sharedSpace = space;
+    }
+
+    @Override
+    public boolean hidesFreeSpace() {
+        return sharedSpace != null && sharedSpace.isReportedFull();
     }
 
     void add(Trouble.DiskFault fault) {
@@ -162,12 +177,21 @@ public final class DiskFaultModel implements SimDisk.Faults {
             world.count("disk " + due.fault() + " at " + kind);
             return due.fault();
         }
-        if (kind == SimDisk.Kind.CREATE && fullUntil > world.now()) {
+        if (sharedSpace != null && sharedSpace.refuses(kind, file)) {
+            return SimDisk.Fault.NO_SPACE;
+        }
+        if (changesNames(kind) && fullUntil > world.now()) {
             recordFault();
             world.count("took effect FullDisk");
             return SimDisk.Fault.NO_SPACE;
         }
         return SimDisk.Fault.NONE;
+    }
+
+    private static boolean changesNames(SimDisk.Kind kind) {
+        return kind == SimDisk.Kind.CREATE
+                || kind == SimDisk.Kind.RENAME
+                || kind == SimDisk.Kind.FORCE_DIRECTORY;
     }
 
     private void recordFault() {

@@ -80,6 +80,11 @@ public final class HostedGroups {
         Choice load = first.choice("host load");
         machines.forEach(machine ->
                 first.repeatDuringFaults(load, ACCIDENT_INTERVAL_NANOS_MAX, machine::changeLoad));
+        Choice fills = first.choice("full host disks");
+        first.repeatDuringFaults(
+                fills,
+                2 * ACCIDENT_INTERVAL_NANOS_MAX,
+                () -> machines.get(fills.below(machines.size())).fillDisk());
         Choice drains = first.choice("host drains");
         first.repeatDuringFaults(
                 drains, 2 * ACCIDENT_INTERVAL_NANOS_MAX, () -> drainAndRestart(first, drains));

@@ -35,6 +35,9 @@ final class SharedMachine {
     private static final double REPLAYS_INTERRUPTED = 0.2;
     private static final double CHECKPOINT_STEPS_SAMPLED = 0.1;
 
+    /** The log retries within a second, and a checkpoint takes a few steps. */
+    private static final long RESUME_NANOS_MAX = 5_000_000_000L;
+
     private enum Accident {
         CRASH_IN_CHECKPOINT,
         CRASH_IN_FSYNC,
@@ -53,6 +56,11 @@ final class SharedMachine {
     final DiskFaultModel faults;
     final SimDisk disk;
     private final SimDisk witnessDisk;
+    private final SharedDiskSpace space;
+
+    /** The refusals of {@link #space} before the latest start of the process or of a replica. */
+    private long refusalsBeforeStart;
+
     private @Nullable SharedLog log;
     private boolean crashesInCheckpoint;
     private boolean crashesInFsync;
@@ -78,7 +86,12 @@ final class SharedMachine {
         this.disk = new SimDisk(faults, this::scheduleCompletion, faults.choice());
         this.witnessDisk = new SimDisk(faults, this::scheduleCompletion, faults.choice());
         this.damage = new SharedLogDamage(choice);
-        replicas.forEach(replica -> replica.shared = this);
+        this.space = new SharedDiskSpace(world, world.choice("shared disk space", number));
+        faults.share(space);
+        for (SimHost<?> replica : replicas) {
+            replica.shared = this;
+            replica.diskFaults.share(space);
+        }
     }
 
     private static HostBudget newBudget() {
@@ -117,6 +130,7 @@ final class SharedMachine {
 
     /** Starts the process unless it runs. Returns the replica's disk, or null if it stays down. */
     @Nullable Disk bootAndAttach(SimHost<?> replica) throws IOException {
+        refusalsBeforeStart = space.refusals();
         if (log == null) {
             boot();
         }
@@ -170,11 +184,44 @@ final class SharedMachine {
     }
 
     private void onRefused(Exception refusal) {
-        if (faults.hasFaulted()) {
+        if (faults.hasFaulted() || hasStartMetFullDisk()) {
             crashAndRestart();
         } else {
             report("I21", "does not open: " + refusal);
         }
+    }
+
+    /** A start needs free space, and the host or its supervisor repeats one that finds none. */
+    boolean hasStartMetFullDisk() {
+        return space.refusals() > refusalsBeforeStart;
+    }
+
+    /** Another program fills the disk for a while. No member may stop, and the log must resume. */
+    void fillDisk() {
+        world.trace("! the disk of the host of", replicas.getFirst().id, "is full");
+        world.after(space.fill() + RESUME_NANOS_MAX, this::checkResumed);
+    }
+
+    /** HS6. */
+    private void checkResumed() {
+        if (log == null
+                || log.failure() != null
+                || space.nanosWithRoom() < RESUME_NANOS_MAX
+                || isDelayedSince(world.now() - RESUME_NANOS_MAX)) {
+            return;
+        }
+        if (log.isDiskFull()) {
+            report("HS6", "reports a full disk 5 s after the disk has room again");
+        } else {
+            count(HostCase.RESUMED_AFTER_FULL_DISK);
+        }
+    }
+
+    private boolean isDelayedSince(long time) {
+        return replicas.getFirst().pausedUntil() > time
+                || faults.isSlowOrFullSince(time)
+                || replicas.stream()
+                        .anyMatch(replica -> replica.diskFaults.isSlowOrFullSince(time));
     }
 
     /** If {@code due}, one of the next operations in a random directory crashes the process. */
@@ -274,9 +321,17 @@ final class SharedMachine {
 
     /** Restarts the process, as its supervisor would, and returns true if the log has stopped. */
     boolean restartIfLogFailed() {
+        return restartIfLogFailed(/* atStart= */ false);
+    }
+
+    /**
+     * @param atStart whether a replica's start has just failed. A full disk may stop the log then,
+     *     if it keeps the deletion of the replica's spill file from becoming durable
+     */
+    boolean restartIfLogFailed(boolean atStart) {
         IOException failure = log == null ? null : log.failure();
         if (failure != null) {
-            if (!faults.hasFaulted()) {
+            if (!faults.hasFaulted() && !(atStart && hasStartMetFullDisk())) {
                 report("I23", "stopped without a disk fault: " + failure);
             }
             count(HostCase.SHARED_LOG_FAILED);
@@ -320,6 +375,7 @@ final class SharedMachine {
 
     void heal() {
         faults.heal();
+        space.heal();
         setOthersAwake(0);
         crashesInCheckpoint = false;
         crashesInFsync = false;
