@@ -16,6 +16,8 @@ module io.jangada.node {
             io.jangada.transport;
     exports io.jangada.node.internal.protocol.placement to
             io.jangada.embedded;
+    exports io.jangada.node.internal.disk to
+            io.jangada.embedded;
     exports io.jangada.node.internal.offline to
             io.jangada.embedded;
     exports io.jangada.node.internal.thread to
