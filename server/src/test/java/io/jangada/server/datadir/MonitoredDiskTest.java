@@ -4,19 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.storage.Disk;
+import io.jangada.server.config.Flags;
+import io.jangada.server.config.LogSettings;
+import io.jangada.server.member.Logging;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 
 final class MonitoredDiskTest {
     @Test
@@ -36,7 +41,8 @@ final class MonitoredDiskTest {
     }
 
     @Test
-    void logsOnceThatRenamesFindNoRoomAndThatTheyDoAgain() throws IOException {
+    @SuppressWarnings("SystemOut")
+    void logsOnceThatRenamesFindNoRoomAndThatTheyDoAgain(@TempDir Path folder) throws Exception {
         AtomicBoolean full = new AtomicBoolean(true);
         InvocationHandler renames =
                 (_, _, _) -> {
@@ -48,22 +54,25 @@ final class MonitoredDiskTest {
         Class<?>[] types = {Disk.class};
         Disk device = (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), types, renames);
         Disk disk = new MonitoredDisk(device, () -> 0);
-        List<Level> levels = new ArrayList<>();
-        Logger logger = Logger.getLogger(MonitoredDisk.class.getName());
-        logger.setLevel(Level.INFO);
-        logger.setFilter(line -> !levels.add(line.getLevel()));
+        Path file = folder.resolve("member.log");
+        Flags flags = Flags.read(List.of("--log-outputs=" + file), Map.of());
+        Logging.apply(LogSettings.of(flags), System.out, System.err);
         try {
             for (int attempt = 0; attempt < 2; attempt++) {
                 assertThatThrownBy(() -> disk.rename("a", "b")).isInstanceOf(Disk.NoSpace.class);
             }
             full.set(false);
             disk.rename("a", "b");
+            Logging.flush();
         } finally {
-            logger.setFilter(null);
-            logger.setLevel(null);
+            Logging.reset();
         }
 
-        assertThat(levels).containsExactly(Level.WARNING, Level.INFO);
+        assertThat(Files.readAllLines(file))
+                .filteredOn(line -> line.contains("a rename"))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("the disk is full"),
+                        line -> assertThat(line).contains("has room again"));
     }
 
     /** A default method would silently replace that of the real disk. */
