@@ -180,7 +180,7 @@ public final class DiskFaultModel implements SimDisk.Faults {
         if (sharedSpace != null && sharedSpace.refuses(kind, file)) {
             return SimDisk.Fault.NO_SPACE;
         }
-        if (changesNames(kind) && fullUntil > world.now()) {
+        if (needsSpace(kind) && fullUntil > world.now()) {
             recordFault();
             world.count("took effect FullDisk");
             return SimDisk.Fault.NO_SPACE;
@@ -188,10 +188,12 @@ public final class DiskFaultModel implements SimDisk.Faults {
         return SimDisk.Fault.NONE;
     }
 
-    private static boolean changesNames(SimDisk.Kind kind) {
+    /** A start on a full disk relies on renaming its reserve, so only a running member's fail. */
+    private boolean needsSpace(SimDisk.Kind kind) {
+        boolean isRunning = voteWrites != VoteWrites.UNWATCHED;
         return kind == SimDisk.Kind.CREATE
-                || kind == SimDisk.Kind.RENAME
-                || kind == SimDisk.Kind.FORCE_DIRECTORY;
+                || (isRunning
+                        && (kind == SimDisk.Kind.RENAME || kind == SimDisk.Kind.FORCE_DIRECTORY));
     }
 
     private void recordFault() {
