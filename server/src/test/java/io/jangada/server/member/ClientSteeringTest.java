@@ -37,6 +37,8 @@ import io.jangada.client.Client;
 import io.jangada.client.Range;
 import io.jangada.client.Watch;
 import io.jangada.client.Watcher;
+import io.jangada.node.LatencyListener;
+import io.jangada.node.Readiness;
 import io.jangada.server.support.RawCalls;
 import io.jangada.server.support.RecordedStream;
 import io.jangada.server.support.TestMember;
@@ -51,6 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -170,6 +173,39 @@ final class ClientSteeringTest {
             members.add(TestMember.launch(folder, ports, 1, FLAGS));
             client.put("key", "after");
             assertThat(ours.next().events()).hasSize(1);
+        }
+    }
+
+    @Test
+    void keepsClientsWhileNoMemberCanCommit() throws Exception {
+        start(2);
+        members.sort(Comparator.comparing(each -> each.replica().isLeader()));
+        TestMember follower = members.getFirst();
+        TestMember leader = members.getLast();
+        ManagedChannel channel = connect(leader, UNKNOWN);
+        follower.replica()
+                .node()
+                .metrics()
+                .addLatencyListener(
+                        new LatencyListener() {
+                            @Override
+                            public void fsynced(long nanos) {
+                                resumed.join();
+                            }
+                        });
+
+        Await.sparingly(
+                "the leader is stalled",
+                () -> {
+                    var _ = RawCalls.grpc(channel, "etcdserverpb.KV/Put", new Metadata(), PUT);
+                    return leader.replica().readiness().current().cause()
+                            == Readiness.Cause.STALLED;
+                });
+
+        assertThat(follower.replica().readiness().current().stage()).contains(Readiness.Stage.DISK);
+        for (TestMember member : members) {
+            assertThat(member.replica().readiness().cannotServe()).isFalse();
+            assertThat(call(member, GO, "etcdserverpb.KV/Range", RANGE).join().isOk()).isTrue();
         }
     }
 

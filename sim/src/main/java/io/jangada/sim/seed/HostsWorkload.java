@@ -20,13 +20,18 @@ final class HostsWorkload {
 
     /** Returns the first group, whose run includes the others. */
     static World<Result> world(Scene scene) {
+        return world(scene, Variant.LOG_DAMAGE);
+    }
+
+    /** Like {@link #world(Scene)}, with this variant for the second group. */
+    static World<Result> world(Scene scene, Variant second) {
         HostedGroups hosts = new HostedGroups();
         World<Result> first = group(scene, scene.seed(), 6 * SECOND, hosts);
         Scene light = scene.withClients(Math.min(2, scene.load().clients()));
         World<Result> damaged = group(light, seedOf(scene, 1), 15 * SECOND, hosts);
         World<Result> stuck = group(light, seedOf(scene, 2), 30 * SECOND, hosts);
         Features.of(first).alwaysUseLeases();
-        Features.of(damaged).vary(Variant.LOG_DAMAGE);
+        Features.of(damaged).vary(second);
         Features.of(stuck).keepOnHeap();
         Features.of(first).shareHosts(hosts, List.of(damaged, stuck));
         return first;

@@ -24,7 +24,12 @@ import java.util.List;
 public record RunPlan(WorkloadKind workload, Profile profile, @Nullable Variant variant) {
     /** Returns a run of {@code scene}, not yet started. */
     public World<Result> world(Scene scene) {
-        return configure(workload.world(adapt(scene)));
+        // Damage to another group's log would crash the hosts whose sickness is judged.
+        boolean sickHosts = workload == WorkloadKind.HOSTS && variant == Variant.SICK_MEMBER;
+        return configure(
+                sickHosts
+                        ? HostsWorkload.world(adapt(scene), Variant.NONE)
+                        : workload.world(adapt(scene)));
     }
 
     /** Like {@link #world(Scene)}, with key-value clients that the caller can inspect. */

@@ -33,11 +33,15 @@ final class SharedDiskSpace {
     /** Fills the disk, and returns for how many nanoseconds. */
     long fill() {
         long nanos = choice.between(1, FULL_NANOS_MAX);
-        fullUntil = world.now() + nanos;
+        fillUntil(world.now() + nanos);
+        return nanos;
+    }
+
+    void fillUntil(long until) {
+        fullUntil = until;
         reported = choice.happens(0.5);
         copyOnWrite = choice.happens(0.3);
         refusedShare = choice.happens(0.5) ? 1 : 0.2;
-        return nanos;
     }
 
     void heal() {

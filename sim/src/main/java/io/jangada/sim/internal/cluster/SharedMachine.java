@@ -56,7 +56,7 @@ final class SharedMachine {
     final DiskFaultModel faults;
     final SimDisk disk;
     private final SimDisk witnessDisk;
-    private final SharedDiskSpace space;
+    final SharedDiskSpace space;
 
     /** The refusals of {@link #space} before the latest start of the process or of a replica. */
     private long refusalsBeforeStart;

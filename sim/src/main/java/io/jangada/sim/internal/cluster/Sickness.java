@@ -38,7 +38,13 @@ public enum Sickness {
                                     * (double) world.electionTimeout()
                                     / (double) world.setup().pace().diskMax(),
                             until);
-            case DISK_FULL -> disk.setFullUntil(until);
+            case DISK_FULL -> {
+                if (host.shared == null) {
+                    disk.setFullUntil(until);
+                } else {
+                    host.shared.space.fillUntil(until);
+                }
+            }
             case APPLY_STUCK -> host.stallApplyUntil(until);
             default -> world.peers(host).forEach(peer -> inflictOnLink(world, host, peer, until));
         }
