@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Judges one episode of {@link SickMembers}: progress (P1), health (P2, P3) and recovery (P4). */
+/**
+ * Judges one episode of {@link SickMembers}: progress (PG1), health (PG2, PG3) and recovery (PG4).
+ */
 final class SicknessCheck {
     private static final long SECOND = 1_000_000_000;
     private static final long POLL_NANOS = SECOND / 20;
@@ -107,7 +109,7 @@ final class SicknessCheck {
                 !majorityIsWell
                         || sickness.isMerelySlow()
                         || waitedNanos < COMMIT_TIMEOUTS * timeoutNanos,
-                "P1",
+                "PG1",
                 "a well majority commits nothing");
         if (sickness.isMerelySlow()) {
             checkSlowIsNotStuck();
@@ -122,7 +124,7 @@ final class SicknessCheck {
                 !majorityIsWell
                         || sickness.isMerelySlow()
                         || waitedNanos <= GIVE_WAY_TIMEOUTS * timeoutNanos + POLL_NANOS,
-                "P1",
+                "PG1",
                 host.id + " keeps the leadership although only the others could commit");
     }
 
@@ -141,22 +143,22 @@ final class SicknessCheck {
         require(
                 seen.durable.update(hangs, status.durableIndex()) < limitNanos
                         || readiness.stage().equals(Optional.of(Readiness.Stage.DISK)),
-                "P2",
+                "PG2",
                 host.id + " has a hung disk, and says " + readiness);
         require(
                 seen.applied.update(ready && applied < world.oracle().committed(), applied)
                         < limitNanos,
-                "P2",
+                "PG2",
                 host.id + " is ready, and stays behind");
         require(
                 seen.forwardArrived.update(ready && seen.forwardIsStuck, status.currentTerm())
                         < limitNanos,
-                "P2",
+                "PG2",
                 host.id + " is ready, and its proposals do not reach the leader");
         seen.unansweredNanos += ready ? POLL_NANOS : 0;
         require(
                 sickness.isMerelySlow() || seen.unansweredNanos < limitNanos + SECOND,
-                "P2",
+                "PG2",
                 host.id + " is ready, and answers no read");
         if (seen.read.isDone() && world.now() >= seen.nextReadNanos) {
             seen.nextReadNanos = world.now() + SECOND / 2;
@@ -175,7 +177,7 @@ final class SicknessCheck {
         require(
                 world.leaders() - leadersBefore
                         <= (sickness == Sickness.LINK_SLOW ? 0 : equallySlow ? 2 : 1),
-                "P3",
+                "PG3",
                 "the leader changes");
         for (SimHost<?> host : world.hosts()) {
             Member<?> member = host.member();
@@ -185,7 +187,7 @@ final class SicknessCheck {
                     sickness == Sickness.DISK_SLOW
                             && !host.isLeader()
                             && stage == Readiness.Stage.REPLICATION;
-            require(stage == null || excused, "P3", host.id + " is stalled in the stage " + stage);
+            require(stage == null || excused, "PG3", host.id + " is stalled in the stage " + stage);
         }
     }
 
@@ -193,7 +195,7 @@ final class SicknessCheck {
         for (SimHost<?> host : world.hosts()) {
             Member<?> member = host.member();
             if (member != null && world.isFaultPhase() && member.readiness().stage().isPresent()) {
-                require(false, "P4", "after its end, " + host.id + " says " + member.readiness());
+                require(false, "PG4", "after its end, " + host.id + " says " + member.readiness());
             }
         }
     }
@@ -215,7 +217,7 @@ final class SicknessCheck {
                                 && sick.contains(host.id)
                                 && (sickness == Sickness.APPEND_OUT_LOST
                                         || sickness == Sickness.LARGE_PACKETS_LOST)),
-                        "P1",
+                        "PG1",
                         host.id + " wins the election that follows its own sickness");
             }
         }
