@@ -5,6 +5,8 @@
 huge_pages=''
 if grep -qs '\[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then huge_pages=-XX:+UseTransparentHugePages; fi
 niceness=0
+# The modules that a run of tests loads.
+projects='!.'
 maven_jvm=-XX:TieredStopAtLevel=1
 
 # Builds the sources, tests and jars that have changed, with NullAway or, for the part lint, with all of Error Prone.
@@ -110,7 +112,7 @@ maven_tests() {
     unit+=",io/jangada/$module/**/*Test" end_to_end+=",io/jangada/$module/**/*IT"
   done
   [[ $unit ]] || return 0
-  maven --projects '!.' "$logger.surefire=info" "$logger.failsafe=info" jar:jar "${@:2}" "-Dtest=${unit#,}" "-Dit.test=${end_to_end#,}" \
+  maven --projects "$projects" "$logger.surefire=info" "$logger.failsafe=info" jar:jar "${@:2}" "-Dtest=${unit#,}" "-Dit.test=${end_to_end#,}" \
     -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
     "-Dtest.pages=$huge_pages" "-Dtest.reports=$part-reports" "-DtempDir=surefire-$part" | show_progress
 }

@@ -50,6 +50,9 @@ public final class VirtualCluster {
     public static final long MILLISECOND = 1_000_000;
     public static final int RECORDER_BYTES = 128 << 10;
 
+    /** Polling idle members takes most of a run, so one this long polls them less often. */
+    private static final long LONG_RUN_NANOS = 5_000 * MILLISECOND;
+
     private record Delivery(long at, long order, ServerId from, ServerId to, Frame frame) {}
 
     /** One member with its disk. The disk survives a restart. */
@@ -620,19 +623,14 @@ public final class VirtualCluster {
 
     public void run(long nanos) {
         long end = now + nanos;
+        long stepNanos = nanos >= LONG_RUN_NANOS ? 10 * MILLISECOND : MILLISECOND;
         while (now < end) {
             settle();
             Delivery next = network.peek();
-            long soon = Math.min(end, now + MILLISECOND);
+            long soon = Math.min(end, now + stepNanos);
             now = next == null ? soon : Math.min(soon, Math.max(now, next.at()));
             deliver();
         }
-        settle();
-    }
-
-    /** Lets time pass in which no member runs, and then gives each a turn. */
-    public void leap(long nanos) {
-        now += nanos;
         settle();
     }
 

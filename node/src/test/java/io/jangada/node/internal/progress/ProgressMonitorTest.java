@@ -206,7 +206,8 @@ class ProgressMonitorTest {
         world.await(leader.add(1));
         world.run(ELECTION / 3);
 
-        world.leap(100 * ELECTION);
+        world.freeze(100 * ELECTION);
+        world.run(VirtualCluster.MILLISECOND);
 
         assertThat(paused.member.readiness().stage()).isEmpty();
     }
