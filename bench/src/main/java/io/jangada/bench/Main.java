@@ -25,6 +25,7 @@ import java.util.List;
             OverloadCommand.class,
             FailoverCommand.class,
             HandoverCommand.class,
+            FaultsCommand.class,
             RestartCommand.class,
             JoinCommand.class,
             StoreCommand.class,

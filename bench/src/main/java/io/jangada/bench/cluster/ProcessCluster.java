@@ -31,14 +31,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Runs the members of Jangada or etcd, usually three, as processes on loopback. It stops only
- * processes that it started.
+ * Runs the members of Jangada or etcd, usually three, as processes. It stops only processes that it
+ * started.
  */
 public final class ProcessCluster implements AutoCloseable {
     /** The servers that can be measured. All accept etcd's flags. */
@@ -80,7 +81,16 @@ public final class ProcessCluster implements AutoCloseable {
         static final ResourceLimits NONE = new ResourceLimits(List.of(), "");
     }
 
-    private static final int MEMBERS = 3;
+    /**
+     * Where the members run, by their index.
+     *
+     * @param wrapper the command prefix that starts a process at the address
+     */
+    public record MemberHosts(IntFunction<String> address, IntFunction<List<String>> wrapper) {
+        static final MemberHosts LOOPBACK = new MemberHosts(_ -> "127.0.0.1", _ -> List.of());
+    }
+
+    public static final int MEMBERS = 3;
     private static final long READY_SECONDS = 60;
     private static final long LONG_TIMEOUT_SECONDS = 1200;
     private static final int SMALL_WINDOW_BYTES = 1 << 16;
@@ -91,6 +101,7 @@ public final class ProcessCluster implements AutoCloseable {
     public final ServerProduct product;
     private final int founders;
     private final Path directory;
+    private final MemberHosts hosts;
     private final ResourceLimits limits;
     private final @Nullable BenchCertificates certificates;
     private final ChannelCredentials credentials;
@@ -105,6 +116,7 @@ public final class ProcessCluster implements AutoCloseable {
             ServerProduct product,
             int founders,
             Path directory,
+            MemberHosts hosts,
             ResourceLimits limits,
             List<String> flags,
             @Nullable BenchCertificates certificates)
@@ -117,6 +129,7 @@ public final class ProcessCluster implements AutoCloseable {
         this.product = product;
         this.founders = founders;
         this.directory = directory;
+        this.hosts = hosts;
         this.limits = limits;
         this.flags = flags;
         this.clientPorts = LoopbackPorts.free(founders);
@@ -133,7 +146,18 @@ public final class ProcessCluster implements AutoCloseable {
     public static ProcessCluster start(
             ServerProduct product, Path directory, ResourceLimits limits, List<String> flags)
             throws IOException {
-        return start(new ProcessCluster(product, MEMBERS, directory, limits, flags, null));
+        return start(
+                new ProcessCluster(
+                        product, MEMBERS, directory, MemberHosts.LOOPBACK, limits, flags, null));
+    }
+
+    /** Starts three members on {@code hosts}, with additional {@code flags}. */
+    public static ProcessCluster start(
+            ServerProduct product, Path directory, MemberHosts hosts, List<String> flags)
+            throws IOException {
+        return start(
+                new ProcessCluster(
+                        product, MEMBERS, directory, hosts, ResourceLimits.NONE, flags, null));
     }
 
     /**
@@ -149,7 +173,13 @@ public final class ProcessCluster implements AutoCloseable {
         List<String> flags = certificates == null ? List.of() : certificates.memberFlags();
         return start(
                 new ProcessCluster(
-                        product, members, directory, ResourceLimits.NONE, flags, certificates));
+                        product,
+                        members,
+                        directory,
+                        MemberHosts.LOOPBACK,
+                        ResourceLimits.NONE,
+                        flags,
+                        certificates));
     }
 
     private static ProcessCluster start(ProcessCluster cluster) throws IOException {
@@ -173,12 +203,13 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     private Process launch(int i) throws IOException {
-        List<String> command = new ArrayList<>(limits.wrapper);
+        List<String> command = new ArrayList<>(hosts.wrapper.apply(i));
+        command.addAll(limits.wrapper);
         command.addAll(product.command());
         command.addAll(identityFlags(i));
         command.add("--listen-client-urls=" + clientUrl(i));
         command.add("--advertise-client-urls=" + clientUrl(i));
-        command.add("--listen-peer-urls=" + url(peerPorts.get(i)));
+        command.add("--listen-peer-urls=" + url(i, peerPorts.get(i)));
         command.add("--initial-cluster-state=" + (i < founders ? "new" : "existing"));
         command.add("--quota-backend-bytes=" + (64L << 30));
         command.addAll(flags);
@@ -212,11 +243,11 @@ public final class ProcessCluster implements AutoCloseable {
                 "--name=m" + index,
                 "--data-dir=" + dataDirectories.get(index),
                 "--initial-cluster=" + initialCluster(),
-                "--initial-advertise-peer-urls=" + url(peerPorts.get(index)));
+                "--initial-advertise-peer-urls=" + url(index, peerPorts.get(index)));
     }
 
     public String clientUrl(int index) {
-        return url(clientPorts.get(index));
+        return url(index, clientPorts.get(index));
     }
 
     /** Deletes the data directory of a stopped member. */
@@ -226,12 +257,20 @@ public final class ProcessCluster implements AutoCloseable {
 
     private String initialCluster() {
         return IntStream.range(0, peerPorts.size())
-                .mapToObj(i -> "m" + i + "=" + url(peerPorts.get(i)))
+                .mapToObj(i -> "m" + i + "=" + url(i, peerPorts.get(i)))
                 .collect(Collectors.joining(","));
     }
 
-    private String url(int port) {
-        return (certificates == null ? "http" : "https") + "://127.0.0.1:" + port;
+    private String url(int index, int port) {
+        return (certificates == null ? "http" : "https")
+                + "://"
+                + hosts.address.apply(index)
+                + ":"
+                + port;
+    }
+
+    public long pid(int index) {
+        return processes.get(index).pid();
     }
 
     /** Sends SIGKILL to a member and waits until it has exited. */
@@ -345,7 +384,10 @@ public final class ProcessCluster implements AutoCloseable {
     public long addLearner() throws IOException {
         int peer = LoopbackPorts.free(1).getFirst();
         MemberAddRequest request =
-                MemberAddRequest.newBuilder().addPeerURLs(url(peer)).setIsLearner(true).build();
+                MemberAddRequest.newBuilder()
+                        .addPeerURLs(url(peerPorts.size(), peer))
+                        .setIsLearner(true)
+                        .build();
         ManagedChannel leader = control.get(leader());
         // This fails until the members have been connected for five seconds.
         var added =
@@ -384,7 +426,8 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     private NettyChannelBuilder channelBuilder(int index) {
-        return NettyChannelBuilder.forAddress("127.0.0.1", clientPorts.get(index), credentials);
+        return NettyChannelBuilder.forAddress(
+                hosts.address.apply(index), clientPorts.get(index), credentials);
     }
 
     /**
@@ -396,8 +439,8 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Opens a channel that uses the connected members in turn, as etcd's Go client does. It repeats
-     * only the calls that no member has read. The caller shuts it down.
+     * Opens a channel that uses the connected members on loopback in turn, as etcd's Go client
+     * does. It repeats only the calls that no member has read. The caller shuts it down.
      */
     public ManagedChannel connectToAll() {
         return LoadChannels.connect(
