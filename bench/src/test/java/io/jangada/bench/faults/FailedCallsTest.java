@@ -15,7 +15,7 @@ final class FailedCallsTest {
                 List.of(
                         failed(-3000, -1000), // Before the fault.
                         failed(-1500, 500), // In flight, so in second 0.
-                        failed(4000, 6000),
+                        failed(4000, 4100),
                         failed(4999, 6999),
                         failed(5000, 5001),
                         call(8000, 9900, "ok"),
