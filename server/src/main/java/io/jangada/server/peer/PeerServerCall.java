@@ -7,7 +7,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.jangada.transport.internal.codec.PeerProtocol;
-import io.jangada.transport.internal.socket.ChunkCounter;
 import io.netty.handler.codec.http2.Http2Headers;
 
 import java.io.InputStream;
@@ -40,10 +39,9 @@ final class PeerServerCall<Q, A> extends ServerCall<Q, A> implements PeerStream.
             int messageBytesMax) {
         this.handler = handler;
         this.method = method;
-
+        this.attributes = attributes;
         this.streaming = !method.getMethodDescriptor().getType().serverSendsOneMessage();
         this.stream = handler.addStream(streamId, this, messageBytesMax);
-        this.attributes = attributes.toBuilder().set(ChunkCounter.KEY, stream.chunks).build();
     }
 
     /**

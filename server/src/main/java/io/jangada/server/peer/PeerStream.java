@@ -3,7 +3,6 @@ package io.jangada.server.peer;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.transport.internal.codec.ReceivedMessage;
-import io.jangada.transport.internal.socket.ChunkCounter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -35,8 +34,6 @@ final class PeerStream {
         /** The call must end, unless it has already. The stream may be closed. */
         void onFailure(Status status);
     }
-
-    final ChunkCounter chunks = new ChunkCounter();
 
     private final PeerHttp2Handler handler;
     private final int id;
@@ -76,7 +73,6 @@ final class PeerStream {
 
     void receiveData(ByteBuf data, boolean endOfStream) {
         unconsumedBytes += data.readableBytes();
-        chunks.onRead(data.readableBytes());
         try {
             while (!discarding && data.isReadable()) {
                 byte[] message = codec.read(data, handler.isTrusted());
