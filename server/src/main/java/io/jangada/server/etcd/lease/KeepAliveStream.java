@@ -124,12 +124,10 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
      */
     private boolean isStuck() {
         Renewal first = inFlight.peekFirst();
-        if (first == null) {
-            return false;
-        }
         long now = System.nanoTime();
-        long silenceNanos = Math.min(now - first.arrivedNanos, now - answeredNanos);
-        return silenceNanos
+        long ownNanos = first == null ? 0 : Math.min(now - first.arrivedNanos, now - answeredNanos);
+        // The client may reopen its stream on this member, and has no time to wait once more.
+        return Math.max(ownNanos, renewals.leaderSilenceNanos())
                 >= Math.max(IN_ORDER_WAIT_NANOS, executor.replica().readiness().graceNanos());
     }
 

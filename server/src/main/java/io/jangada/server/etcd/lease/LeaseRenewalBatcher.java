@@ -69,6 +69,12 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
 
     private volatile boolean closed;
 
+    /** The other member that has answered none of the batches since {@code sinceNanos}. */
+    private record Silence(ServerId leader, long sinceNanos) {}
+
+    /** Null without a pending query. Only the timer thread writes it. */
+    private volatile @Nullable Silence silence;
+
     // Owned by the timer thread.
     private final BatchQueue newQueries = new BatchQueue();
 
@@ -110,6 +116,14 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
      */
     void renew(long id, LongConsumer callback) {
         submit(new LeaseQuery(true, id), callback);
+    }
+
+    /** For how long a leader on another member has answered no query of this one. Any thread. */
+    long leaderSilenceNanos() {
+        Silence current = silence;
+        return current != null && current.leader().equals(replica.leader())
+                ? clock.now() - current.sinceNanos()
+                : 0;
     }
 
     /** Like {@link #renew}, but only reads the remaining seconds. */
@@ -204,6 +218,9 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
                 }
             }
             boolean retries = retryQueue.waiting.size() > before;
+            if (results != null || (newQueries.isEmpty() && retriedQueries.isEmpty())) {
+                silence = null;
+            }
             if (retries && retryQueue != this) {
                 timer.schedule(RETRY_NANOS, retryQueue::sendNextBatch);
             }
@@ -212,6 +229,10 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
                             ? RETRY_NANOS
                             : BATCH_INTERVAL_NANOS - (now - batch.startNanos);
             timer.schedule(pauseNanos, () -> release(batch));
+        }
+
+        private boolean isEmpty() {
+            return waiting.isEmpty() && inFlight.isEmpty();
         }
 
         private void abandon() {
@@ -229,6 +250,7 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
         } else if (leader.equals(replica.self())) {
             queryLocally(queries, callback);
         } else {
+            awaitAnswerOf(leader);
             peerRpc.call(
                     leader,
                     encodeQueries(queries),
@@ -239,6 +261,33 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
                                             ? null
                                             : decodeResults(results, queries.size())));
         }
+    }
+
+    /**
+     * A leader may keep a query until its state machine catches up, so a ping ends the silence too.
+     */
+    private void awaitAnswerOf(ServerId leader) {
+        Silence current = silence;
+        if (current != null && current.leader().equals(leader)) {
+            return;
+        }
+        Silence begun = new Silence(leader, clock.now());
+        silence = begun;
+        timer.schedule(
+                OVERLAP_NANOS,
+                () -> {
+                    if (begun.equals(silence)) {
+                        peerRpc.call(
+                                leader,
+                                Bytes.EMPTY,
+                                BATCH_TIMEOUT,
+                                response -> {
+                                    if (response != null) {
+                                        timer.schedule(0, () -> silence = null);
+                                    }
+                                });
+                    }
+                });
     }
 
     private void queryLocally(List<LeaseQuery> queries, Consumer<long @Nullable []> callback) {
