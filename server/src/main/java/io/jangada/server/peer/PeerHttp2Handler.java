@@ -3,6 +3,7 @@ package io.jangada.server.peer;
 import io.grpc.Status;
 import io.jangada.frontend.http.Http2Codec;
 import io.jangada.transport.PeerSockets;
+import io.jangada.transport.internal.socket.ChunkCounter;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -58,6 +59,10 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
 
     private final ChannelHandler output;
     private final IntObjectMap<PeerStream> streams = new IntObjectHashMap<>();
+
+    /** Counts the reads, because one DATA frame may take seconds on a slow link. */
+    final ChunkCounter chunks = new ChunkCounter();
+
     private @Nullable ChannelHandlerContext context;
     private @Nullable Future<?> keepAlive;
     private @Nullable Status failure;
@@ -150,6 +155,7 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
     public void channelRead(ChannelHandlerContext reading, Object data) throws Exception {
         lastReadNanos = nowNanos();
         pinged = false;
+        chunks.onRead(((ByteBuf) data).readableBytes());
         super.channelRead(reading, data);
         if (socket.isActive()
                 && socket.bytesBeforeWritable()

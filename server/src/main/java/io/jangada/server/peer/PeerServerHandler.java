@@ -8,6 +8,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.frontend.http.Http2Codec;
 import io.jangada.transport.PeerSockets;
+import io.jangada.transport.internal.socket.ChunkCounter;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.TransportSockets;
 import io.netty.buffer.ByteBuf;
@@ -112,6 +113,7 @@ final class PeerServerHandler extends PeerHttp2Handler {
         Attributes.Builder attributes =
                 Attributes.newBuilder()
                         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, socket.remoteAddress())
+                        .set(ChunkCounter.KEY, chunks)
                         .set(TransportSockets.MOVE_TO_RAFT_LOOP, move);
         SslHandler tls = socket.pipeline().get(SslHandler.class);
         if (tls != null) {

@@ -11,6 +11,7 @@ import io.jangada.transport.Address;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.socket.ChunkCounter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeMap;
@@ -40,6 +42,7 @@ final class PeerServerHandlerTest {
     private static final String PING_ACK = "000008060100000000" + "00".repeat(8);
 
     private final EmbeddedChannel socket = new EmbeddedChannel();
+    private final List<ChunkCounter> counters = new ArrayList<>();
 
     @BeforeEach
     void accept() {
@@ -59,6 +62,7 @@ final class PeerServerHandlerTest {
                         .addMethod(
                                 PeerProtocol.FRAMES,
                                 (call, _) -> {
+                                    counters.add(call.getAttributes().get(ChunkCounter.KEY));
                                     call.sendHeaders(new Metadata());
                                     return new ServerCall.Listener<>() {};
                                 })
@@ -108,6 +112,18 @@ final class PeerServerHandlerTest {
         assertThat(socket.isOpen()).isTrue();
         advance(1);
         assertThat(socket.isOpen()).isFalse();
+    }
+
+    @Test
+    void countsFullPacketsOfAnIncompleteFrame() {
+        openStream();
+        send(PING + "%06x000000000001".formatted(16_000));
+        assertThat(counters.getFirst().count()).isZero();
+
+        send("00".repeat(1400));
+        send("00".repeat(1400));
+
+        assertThat(counters.getFirst().count()).isEqualTo(2);
     }
 
     @Test

@@ -75,11 +75,18 @@ public record ReadinessRules(
                             + "; this member needs another member's snapshot to repair its store");
         }
         Stall stall = driver.monitor().stall();
+        if (status.leader() == null) {
+            // The cause decides what a member does without a quorum, so no stall may hide it.
+            Readiness alone = noLeader(describeWait(status));
+            return stall == null
+                    ? alone
+                    : Readiness.notReady(
+                            Cause.NO_LEADER,
+                            stall.stage(),
+                            stall.describe() + "; " + alone.reason());
+        }
         if (stall != null && stall.stage() != Stage.APPLY) {
             return Readiness.notReady(Cause.STALLED, stall.stage(), stall.describe());
-        }
-        if (status.leader() == null) {
-            return noLeader(describeWait(status));
         }
         if (stall != null && (driver.isBehind() || startup.isOpen())) {
             // Released programs know a stuck state machine by this cause.

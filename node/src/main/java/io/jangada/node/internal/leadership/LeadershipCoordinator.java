@@ -8,7 +8,6 @@ import io.jangada.node.internal.progress.ProgressMonitor;
 import io.jangada.node.internal.protocol.ExportStatus;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverInbox;
-import io.jangada.raft.Input;
 
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +39,7 @@ public final class LeadershipCoordinator {
                         export, disk.shouldTransfer(), monitor.apply().isStuck()));
         runner.step(new ProtocolInput.LeadershipReviewed(disk.shouldStepDown(), worthWaiting));
         if (monitor.isQuorumSilent()) {
-            runner.step(new ProtocolInput.Core(new Input.QuorumSilent()));
+            runner.step(new ProtocolInput.HeartbeatsUnanswered());
         }
         ProtocolInput.CommitStalled wait = monitor.commitWait();
         if (wait != null) {

@@ -151,8 +151,9 @@ public final class RaftEventLogger implements Observer {
         if (!members.isVoter(self)) {
             info(event + " because it is no longer a voter");
         } else if (input instanceof Input.QuorumSilent) {
-            // The core detects a lost quorum itself; the driver steps this input for a stuck disk.
-            log(Level.WARNING, () -> event + " because its disk does not complete writes");
+            // The core detects a lost quorum itself. The rule that steps this input logs its
+            // reason.
+            log(Level.WARNING, () -> event + " because it cannot do a leader's work");
         } else {
             log(Level.WARNING, () -> event + " because it lost contact with a quorum of voters");
         }

@@ -30,11 +30,11 @@ public record StallLogger(
 
     private String hint(Readiness.Stage stage) {
         if (stage == Readiness.Stage.APPLY) {
-            return "; a leader hands over if another voter makes progress. The apply thread is"
-                    + frames(applyStack);
+            return "; a leader hands over if another voter makes progress"
+                    + describe("apply", applyStack);
         }
         if (stage == Readiness.Stage.RAFT) {
-            return ". The thread is" + frames(raftStack);
+            return describe("Raft", raftStack);
         }
         return stage == Readiness.Stage.DISK
                 ? "; check the disk of its data directory"
@@ -42,11 +42,17 @@ public record StallLogger(
                         + " MTU";
     }
 
-    private static String frames(Supplier<List<StackTraceElement>> stack) {
-        return stack.get().stream()
-                .limit(FRAMES_MAX)
-                .map(frame -> "\n\tat " + frame)
-                .collect(Collectors.joining());
+    private static String describe(String thread, Supplier<List<StackTraceElement>> stack) {
+        List<StackTraceElement> frames = stack.get();
+        return frames.isEmpty()
+                ? ""
+                : ". The "
+                        + thread
+                        + " thread is"
+                        + frames.stream()
+                                .limit(FRAMES_MAX)
+                                .map(frame -> "\n\tat " + frame)
+                                .collect(Collectors.joining());
     }
 
     @Override

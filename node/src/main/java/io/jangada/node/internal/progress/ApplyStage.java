@@ -68,13 +68,15 @@ public final class ApplyStage {
         stuck = stalledNanos() >= STUCK_TIMEOUTS * timeoutNanos;
     }
 
-    @Nullable Stall stall() {
+    @Nullable Stall stall(boolean diskFull) {
+        String cause = diskFull ? "the disk is full, so " : "";
         return stuck
                 ? new Stall(
                         Readiness.Stage.APPLY,
                         stalledNanos(),
-                        "the state machine is stuck after index %d, and has finished nothing"
-                                .formatted(observedIndex))
+                        cause
+                                + "the state machine is stuck after index %d, and has finished nothing"
+                                        .formatted(observedIndex))
                 : null;
     }
 

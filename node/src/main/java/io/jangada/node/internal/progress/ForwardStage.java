@@ -83,7 +83,8 @@ final class ForwardStage {
                 ? new Stall(
                         Readiness.Stage.REPLICATION,
                         waitingNanos,
-                        "the commands that this member sends to its peers have not arrived")
+                        "the entries or proposals that this member sends to its peers have not"
+                                + " arrived")
                 : null;
     }
 }

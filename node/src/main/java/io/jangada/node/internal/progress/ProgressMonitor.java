@@ -150,7 +150,7 @@ public final class ProgressMonitor {
 
     private void publish(Status status) {
         Stall ofDisk = disk.stall();
-        Stall ofApply = apply.stall();
+        Stall ofApply = apply.stall(member.isDiskFull());
         Stall ofLinks = first(control.stall(), first(receive.stall(), forward.stall()));
         Stall ofReplication = first(commit.stall(), ofLinks);
         cutOff = ofLinks != null;

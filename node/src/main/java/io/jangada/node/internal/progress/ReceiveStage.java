@@ -14,6 +14,11 @@ import java.util.Objects;
  * an entry that the follower lacks, so without this it could stay behind unawares.
  */
 final class ReceiveStage {
+    private static final int IDLE_TIMEOUTS = 2;
+
+    /** A link that has delivered a part of a frame is congested, and TCP may pause for seconds. */
+    private static final int IDLE_INSIDE_FRAME_TIMEOUTS = 4;
+
     private final StallLimits limits;
     private final long timeoutNanos;
     private long lastLogIndex;
@@ -28,6 +33,7 @@ final class ReceiveStage {
     private long starvedNanos;
 
     private boolean starving;
+    private boolean insideFrame;
 
     ReceiveStage(StallLimits limits, long electionTimeoutNanos) {
         this.limits = limits;
@@ -43,10 +49,11 @@ final class ReceiveStage {
      */
     void update(
             long elapsedNanos, Status status, boolean lacksEntries, long chunks, boolean storing) {
-        boolean arrived =
-                status.lastLogIndex() != lastLogIndex
-                        || status.commitIndex() != commitIndex
-                        || (chunks != receivedChunks && Objects.equals(status.leader(), leader));
+        boolean advanced =
+                status.lastLogIndex() != lastLogIndex || status.commitIndex() != commitIndex;
+        boolean trickled = chunks != receivedChunks && Objects.equals(status.leader(), leader);
+        boolean arrived = advanced || trickled;
+        insideFrame = !advanced && (insideFrame || trickled);
         lastLogIndex = status.lastLogIndex();
         commitIndex = status.commitIndex();
         leader = status.leader();
@@ -61,11 +68,15 @@ final class ReceiveStage {
     }
 
     boolean isIdle() {
-        return idleNanos >= timeoutNanos;
+        return idleNanos >= pauseNanosMax();
+    }
+
+    private long pauseNanosMax() {
+        return (insideFrame ? IDLE_INSIDE_FRAME_TIMEOUTS : IDLE_TIMEOUTS) * timeoutNanos;
     }
 
     @Nullable Stall stall() {
-        return starving && starvedNanos >= limits.provenNanos()
+        return starving && starvedNanos >= Math.max(limits.provenNanos(), pauseNanosMax())
                 ? new Stall(
                         Readiness.Stage.REPLICATION,
                         starvedNanos,

@@ -109,6 +109,9 @@ public final class Protocol {
                     state.handOvers.review(own, unrepaired || !state.hasUsableState());
                 }
             }
+            case ProtocolInput.HeartbeatsUnanswered() ->
+                    state.stepDown(
+                            "no quorum answers its heartbeats; check its links to the others");
             case ProtocolInput.CommitStalled stall -> state.stalledCommits.review(stall);
             case ProtocolInput.Transfer transfer ->
                     state.transfers.request(transfer.id(), transfer.to());
@@ -264,9 +267,10 @@ public final class Protocol {
             state.campaigns.onLeaderKnown();
         }
         boolean blocked = state.isBlocked() && state.isLeader() && !review.worthWaiting();
-        if (state.timers.checkLasted(RuleTimer.BLOCKED_LEADERSHIP, blocked, search.giveUpNanos())
-                || (review.diskStalled() && wouldOthersWriteFaster())) {
-            state.step(new Input.QuorumSilent()); // The core steps down as if it had no quorum.
+        if (state.timers.checkLasted(RuleTimer.BLOCKED_LEADERSHIP, blocked, search.giveUpNanos())) {
+            state.stepDown("it cannot apply its log until that is repaired");
+        } else if (review.diskStalled() && wouldOthersWriteFaster()) {
+            state.stepDown("its disk does not complete writes");
         }
         promotions.update();
     }

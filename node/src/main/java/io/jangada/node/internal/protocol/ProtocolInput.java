@@ -94,6 +94,9 @@ public sealed interface ProtocolInput {
      */
     record CommitStalled(long index, long nanos) implements ProtocolInput {}
 
+    /** No quorum has answered a leader's heartbeats for two election timeouts. */
+    record HeartbeatsUnanswered() implements ProtocolInput {}
+
     /** Asks for a leadership transfer; to the best voter if {@code to} is null. */
     record Transfer(long id, @Nullable ServerId to) implements ProtocolInput {}
 

@@ -173,6 +173,14 @@ final class ProtocolState {
         }
     }
 
+    /** Makes a leader step down, as if it had no quorum. */
+    void stepDown(String reason) {
+        if (isLeader()) {
+            warn("the leader steps down: " + reason);
+            step(new Input.QuorumSilent());
+        }
+    }
+
     void inform(String text) {
         emit(new ProtocolOutput.Notice(false, text));
     }

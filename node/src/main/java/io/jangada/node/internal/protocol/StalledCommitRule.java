@@ -2,7 +2,6 @@ package io.jangada.node.internal.protocol;
 
 import io.jangada.node.internal.protocol.FollowerReports.Barrier;
 import io.jangada.node.internal.wire.ProgressMessage.Activity;
-import io.jangada.raft.Input;
 import io.jangada.raft.PeerStatus;
 import io.jangada.raft.ServerId;
 
@@ -84,10 +83,10 @@ final class StalledCommitRule {
         doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
         state.timers.start(RuleTimer.GAVE_WAY, HOLD_TIMEOUTS * timeoutNanos);
         state.timers.start(RuleTimer.GAVE_WAY_BACKOFF, BACKOFF_TIMEOUTS * timeoutNanos);
-        state.warn(
-                "the leader steps down: it has committed nothing for %d ms, and its followers answer heartbeats but receive no entries; check its links to them, and their MTU"
+        state.stepDown(
+                "it has committed nothing for %d ms, and its followers answer heartbeats but receive no entries; check its links to them, and their MTU"
                         .formatted(stall.nanos() / 1_000_000));
-        state.step(new Input.QuorumSilent());
+
         state.emit(new ProtocolOutput.GaveWay());
     }
 

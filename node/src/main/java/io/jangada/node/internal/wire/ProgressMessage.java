@@ -9,7 +9,7 @@ public sealed interface ProgressMessage {
     enum Activity {
         /** The follower runs release 0.6.0, which does not say. */
         UNKNOWN,
-        /** It receives or writes entries or a snapshot, or did within an election timeout. */
+        /** It receives or writes entries or a snapshot, or did lately. */
         WORKING,
         /** It could store entries, and none arrive. */
         IDLE,

@@ -66,7 +66,7 @@ class ApplyStageTest {
                 };
         for (int tick = 0; tick < 60 * TIMEOUT; tick++) {
             run(1, 1, tick < 30 * TIMEOUT ? 0 : 1);
-            reporter.update(monitor.stall(), listener);
+            reporter.update(monitor.stall(false), listener);
         }
         assertThat(events).containsExactly("stuck 50", "stuck 100", "stuck 200", "resumed 300");
     }

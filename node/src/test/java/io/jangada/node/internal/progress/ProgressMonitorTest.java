@@ -12,6 +12,7 @@ import io.jangada.node.internal.wire.ProgressMessage;
 import io.jangada.node.support.VirtualCluster;
 import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Message;
+import io.jangada.raft.Status;
 
 import org.junit.jupiter.api.Test;
 
@@ -67,9 +68,9 @@ class ProgressMonitorTest {
 
         world.run(2 * ELECTION - 20 * VirtualCluster.MILLISECOND);
         assertThat(sick.isLeader()).isTrue();
-        world.run(ELECTION / 2);
+        world.run(ELECTION);
         assertThat(sick.isLeader()).isFalse();
-        assertStalled(sick, Readiness.Stage.REPLICATION);
+        assertThat(sick.member.readiness().stage()).contains(Readiness.Stage.REPLICATION);
 
         assertThat(world.leader()).isNotSameAs(sick);
         assertThat(world.await(write)).isInstanceOf(Outcome.Applied.class);
@@ -134,6 +135,36 @@ class ProgressMonitorTest {
         sick.disk.writeNanos = 0;
         world.run(ELECTION);
         assertThat(areAllReady()).isTrue();
+    }
+
+    @Test
+    void stallDoesNotHideTheLackOfALeader() {
+        VirtualMember leader = start();
+        VirtualMember sick = world.follower();
+        sick.disk.writeNanos = 60 * SECOND;
+        writeFor(leader, 4 * SECOND);
+        world.partitioned.add(sick.id);
+        world.run(4 * SECOND);
+
+        assertThat(sick.member.readiness().cause()).isEqualTo(Readiness.Cause.NO_LEADER);
+        assertThat(sick.member.readiness().stage()).contains(Readiness.Stage.DISK);
+    }
+
+    @Test
+    void pauseInsideAFrameMayLastTwiceAsLong() {
+        ReceiveStage stage = new ReceiveStage(StallLimits.of(SECOND), SECOND);
+        Status status = world.follower().member.status();
+        stage.update(0, status, true, 0, false);
+        stage.update(2 * SECOND, status, true, 0, false);
+        assertThat(stage.isIdle()).isTrue();
+
+        stage.update(0, status, true, 1, false);
+        stage.update(3900 * VirtualCluster.MILLISECOND, status, true, 1, false);
+        assertThat(stage.isIdle()).isFalse();
+        assertThat(stage.stall()).isNull();
+        stage.update(SECOND / 10, status, true, 1, false);
+        assertThat(stage.isIdle()).isTrue();
+        assertThat(stage.stall()).isNotNull();
     }
 
     @Test

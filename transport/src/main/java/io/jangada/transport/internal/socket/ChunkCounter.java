@@ -13,8 +13,8 @@ import io.grpc.ServerStreamTracer;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts the large pieces that arrive on an inbound call, before their message is complete. See
- * {@link io.jangada.node.Transport#receivedChunks}.
+ * Counts the large pieces that arrive on an inbound call or its connection, before their message is
+ * complete. See {@link io.jangada.node.Transport#receivedChunks}.
  */
 public final class ChunkCounter {
     /** The attribute of an inbound streaming call. */
