@@ -143,8 +143,8 @@ final class OpenCallMonitor {
         }
 
         /**
-         * A client resumes a watch after the last revision that it has heard of. For a quiet key,
-         * that may be compacted long since, so it first hears of the current one.
+         * A client resumes a watch after the last revision that it received. For a quiet key, that
+         * revision may be compacted, so the member first sends the current one.
          */
         @SuppressWarnings("unchecked") // The method determines the type of its requests.
         private void end(boolean readable) {

@@ -13,7 +13,7 @@ final class ReturningWatches {
     /** About a second of the Go client's attempts. Several keep a coincidence unlikely. */
     static final int ARRIVALS = 4;
 
-    /** Beyond this many watches, the one that has stayed away longest is forgotten. */
+    /** Beyond this many watches, the one that has stayed away longest is evicted. */
     static final int WATCHES_MAX = 4096;
 
     /** Longer than gRPC's first backoff after a failed connection, and the delay of the next. */
