@@ -167,7 +167,7 @@ final class ClientSteeringTest {
             assertThat(renewals.awaitError()).startsWith(BEHIND);
             assertThat(waiter.awaitError()).isEqualTo("etcdserver: request timed out");
             assertThat(unknown.awaitError()).startsWith(BEHIND);
-            assertThat(unknown.endNanos() - cutNanos).isGreaterThan(5 * TIMEOUT_NANOS);
+            assertThat(unknown.endNanos() - cutNanos).isGreaterThan(TimeUnit.SECONDS.toNanos(5));
             assertThat(unknown.responses()).as("no unrequested progress").hasSize(1);
 
             members.add(TestMember.launch(folder, ports, 1, FLAGS));
@@ -318,6 +318,21 @@ final class ClientSteeringTest {
                         .containsExactly(revision);
             }
         }
+    }
+
+    @Test
+    void soleMemberKeepsItsWatchesWhileItAppliesNothing() throws Exception {
+        TestMember member = start(1);
+        var go = watch(connect(member, GO), 0, false);
+        member.stallApply(resumed);
+        Await.until(() -> member.replica().readiness().unreadyNanos() > 4 * TIMEOUT_NANOS);
+        resumed.complete(true);
+
+        Await.sparingly(
+                "a put succeeds",
+                () -> call(member, UNKNOWN, "etcdserverpb.KV/Put", PUT).join().isOk());
+        Await.until(() -> go.hasEnded() || go.responses().size() > 1);
+        assertThat(go.hasEnded()).isFalse();
     }
 
     /** The answer for an unknown lease waits for the leader's state machine. */

@@ -30,6 +30,9 @@ final class OpenCallMonitor {
     /** Longer than {@link RequireLeaderGate} takes, whose error a client may have asked for. */
     private static final int PATIENCE_ELECTION_TIMEOUTS = 5;
 
+    /** A short election timeout makes no large command faster, and that delays all members. */
+    private static final long PATIENCE_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
+
     /** How long the watch thread has for a last progress notification. */
     private static final long LAST_PROGRESS_MILLIS = 100;
 
@@ -44,7 +47,11 @@ final class OpenCallMonitor {
 
     /** What {@link #review} reads once for all calls. */
     private record MemberState(
-            boolean readable, boolean hasLeader, boolean outlastedElection, long unreadyNanos) {}
+            boolean readable,
+            boolean soleMember,
+            boolean hasLeader,
+            boolean outlastedElection,
+            long unreadyNanos) {}
 
     OpenCallMonitor(Replica replica) {
         this.replica = replica;
@@ -78,6 +85,7 @@ final class OpenCallMonitor {
     private MemberState state() {
         return new MemberState(
                 readiness.admitsCalls(),
+                replica.node().members().all().equals(Set.of(replica.self())),
                 replica.leader() != null,
                 readiness.hasOutlastedElection(),
                 readiness.unreadyNanos());
@@ -122,6 +130,9 @@ final class OpenCallMonitor {
             if (!state.readable()) {
                 return true;
             }
+            if (state.soleMember()) {
+                return false; // No store is newer than this one.
+            }
             if (method.equals(ClientSteering.KEEP_ALIVE)) {
                 // Otherwise its renewals succeed, or the stream notices that they do not.
                 return client.failsOver() && !state.hasLeader() && state.outlastedElection();
@@ -133,7 +144,8 @@ final class OpenCallMonitor {
                 return state.outlastedElection();
             }
             long staleNanos = Math.min(state.unreadyNanos(), System.nanoTime() - startNanos);
-            return staleNanos >= PATIENCE_ELECTION_TIMEOUTS * readiness.electionTimeoutNanos();
+            return staleNanos >= PATIENCE_ELECTION_TIMEOUTS * readiness.electionTimeoutNanos()
+                    && staleNanos >= PATIENCE_NANOS_MIN;
         }
 
         /** Jangada's client also queues for a lock again, with a new lease. */
