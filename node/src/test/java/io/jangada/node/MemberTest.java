@@ -11,6 +11,7 @@ import io.jangada.node.support.VirtualCluster.VirtualMember;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.Settings;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Standing;
 
@@ -396,20 +397,22 @@ class MemberTest {
 
     @Test
     void leaderWithSlowDiskAcceptsNoMoreThanItsQueueHolds() {
-        VirtualMember leader = world.leader();
+        // The leader would hand over after half an election timeout.
+        VirtualCluster cluster = new VirtualCluster(1, 3, Settings.of(30, 1_000));
+        VirtualMember leader = cluster.leader();
         leader.writing = false;
         List<CompletableFuture<Outcome<Long>>> results = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
-            VirtualMember proposer = i < 10 || i >= 50 ? world.follower() : leader;
+            VirtualMember proposer = i < 10 || i >= 50 ? cluster.follower() : leader;
             results.add(proposer.member.propose(Bytes.utf8("0".repeat(60_000) + "1")));
-            world.run(VirtualCluster.MILLISECOND);
+            cluster.run(VirtualCluster.MILLISECOND);
         }
-        world.run(300 * VirtualCluster.MILLISECOND);
+        cluster.run(300 * VirtualCluster.MILLISECOND);
         assertThat(leader.isLeader()).isTrue();
         assertThat(leader.counter.sum).as("1 MiB at 60,000 bytes each").isBetween(15L, 20L);
 
         leader.writing = true;
-        world.until(() -> results.stream().allMatch(CompletableFuture::isDone));
+        cluster.until(() -> results.stream().allMatch(CompletableFuture::isDone));
         assertThat(results).allMatch(result -> result.join() instanceof Outcome.Applied<Long>);
         assertThat(leader.counter.sum).isEqualTo(60);
     }
