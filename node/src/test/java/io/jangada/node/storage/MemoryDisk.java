@@ -284,7 +284,7 @@ final class MemoryDisk implements Disk {
             }
         });
         changes.removeIf(change -> change.names().stream().noneMatch(cleanNames::contains));
-        // A forgotten change cannot undo a later one of the same name that is durable.
+        // A change that a failed fsync dropped cannot undo a later, durable one of the same name.
         changes.replaceAll(
                 change -> new Change(ifClean(change.removed), ifClean(change.put), change.inode));
     }
