@@ -1,6 +1,7 @@
 package io.jangada.node;
 
 import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.storage.Opening;
@@ -8,6 +9,7 @@ import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.function.Function;
 
 /** Opens the factories that take internal types, and what else is no API, to {@link NodeAccess}. */
@@ -23,6 +25,11 @@ final class InternalFactories extends NodeAccess {
             Function<ServerId, String> names,
             VersionSupport versions) {
         return Node.startOn(config, storage, machine, transport, scheduler, stop, names, versions);
+    }
+
+    @Override
+    public <R> void submit(Node<R> node, List<PendingProposal<R>> batch) {
+        node.submit(batch);
     }
 
     @Override

@@ -20,16 +20,15 @@ import io.jangada.node.internal.progress.FollowerTracker;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverLog;
 import io.jangada.node.internal.queue.MessageSender;
+import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
+import io.jangada.node.internal.queue.ProposalCompletion;
 import io.jangada.node.internal.queue.SnapshotImport;
 import io.jangada.node.internal.session.ByteQueue;
-import io.jangada.node.internal.session.SessionReply;
 import io.jangada.node.internal.snapshot.SnapshotExporter;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
-import io.jangada.node.internal.timing.PhaseListener;
 import io.jangada.node.internal.timing.PhaseListeners;
-import io.jangada.node.internal.timing.ProposalPhases;
 import io.jangada.node.internal.wire.Fragment;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.session.RequestId;
@@ -54,6 +53,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -397,7 +397,17 @@ public final class Member<R> {
 
     /** See {@link Node#propose(Bytes)}. */
     public CompletableFuture<Outcome<R>> propose(Bytes command) {
-        return submit(command, command.size(), null).future;
+        CompletableFuture<Outcome<R>> outcome = new CompletableFuture<>();
+        ProposalCompletion<R> completion = reply -> outcome.complete(reply.toOutcome());
+        submit(
+                List.of(
+                        new PendingProposal<>(
+                                command,
+                                command.size(),
+                                false,
+                                PhaseListeners.take(),
+                                completion)));
+        return outcome;
     }
 
     /** See {@link Node#openSession}. */
@@ -440,36 +450,30 @@ public final class Member<R> {
         return ByteQueue.join(applier.state().sessions().encode());
     }
 
-    /**
-     * Queues a proposal, or fails it at once.
-     *
-     * @param applicationBytes the size of the command without a session's header
-     * @param sessionReply null unless {@code command} is a session command
-     */
-    PendingProposals.PendingProposal<R> submit(
-            Bytes command,
-            int applicationBytes,
-            @Nullable CompletableFuture<SessionReply<R>> sessionReply) {
-        boolean fragmented =
-                command.size() > Math.min(UNSPLIT_BYTES_MAX, entryCommandBytesMax())
-                        && clusterVersion() >= Fragment.CLUSTER_VERSION;
-        PendingProposals.PendingProposal<R> pending =
-                new PendingProposals.PendingProposal<>(
-                        command, clock.now() + config.requestTimeout(), fragmented, sessionReply);
-        PhaseListener listener = PhaseListeners.take();
-        if (listener != null) {
-            pending.phases = new ProposalPhases(listener);
+    /** Queues the proposals, or fails them at once. All proposals enter the member here. */
+    void submit(List<PendingProposal<R>> batch) {
+        long deadline = clock.now() + config.requestTimeout();
+        Reason refused = rejectionReason();
+        List<PendingProposal<R>> admitted = new ArrayList<>(batch.size());
+        for (PendingProposal<R> pending : batch) {
+            if (pending.inSession && !sessions.tryAdmit(pending)) {
+                continue;
+            }
+            pending.deadline = deadline;
+            pending.fragmented =
+                    pending.command.size() > Math.min(UNSPLIT_BYTES_MAX, entryCommandBytesMax())
+                            && clusterVersion() >= Fragment.CLUSTER_VERSION;
+            if (isTooLarge(pending)) {
+                pending.fail(Reason.TOO_LARGE);
+            } else if (refused != null) {
+                pending.fail(refused);
+            } else {
+                admitted.add(pending);
+            }
         }
-        Reason refused = rejectionReason(command, applicationBytes, fragmented);
-        if (refused == null) {
-            refused = proposals.offer(pending);
-        }
-        if (refused != null) {
-            pending.future.complete(new Outcome.Refused<>(refused));
-        } else if (proposals.shouldWakeDriver()) {
+        if (proposals.offerAll(admitted)) {
             wakes.driver().run();
         }
-        return pending;
     }
 
     /** The largest command that fits into one log entry. */
@@ -477,12 +481,13 @@ public final class Member<R> {
         return journal.payloadBytesMax() - ProposalId.BYTES;
     }
 
-    private @Nullable Reason rejectionReason(
-            Bytes command, int applicationBytes, boolean fragmented) {
-        if (applicationBytes > config.commandBytesMax()
-                || (!fragmented && command.size() > entryCommandBytesMax())) {
-            return Reason.TOO_LARGE;
-        }
+    private boolean isTooLarge(PendingProposal<R> pending) {
+        return pending.applicationBytes > config.commandBytesMax()
+                || (!pending.fragmented && pending.command.size() > entryCommandBytesMax());
+    }
+
+    /** Why this member takes no proposal now, or null if it takes them. */
+    private @Nullable Reason rejectionReason() {
         if (isDiskFull()) {
             return Reason.NO_SPACE;
         }

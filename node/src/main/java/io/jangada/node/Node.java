@@ -6,6 +6,7 @@ import io.jangada.node.internal.log.RaftEventLogger;
 import io.jangada.node.internal.log.StallLogger;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
+import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.queue.RequestWatchdog;
 import io.jangada.node.internal.thread.HandOver;
 import io.jangada.node.internal.thread.NodeAccess;
@@ -208,6 +209,11 @@ public final class Node<R> implements AutoCloseable {
                 beforeEachTurn(this::reportFailures, watchdog),
                 watchdogSignal,
                 idleNanos);
+    }
+
+    void submit(List<PendingProposal<R>> batch) {
+        member.submit(batch);
+        watchdog.alert();
     }
 
     void proposeTestEntry() {

@@ -1,8 +1,9 @@
 package io.jangada.node;
 
 import io.jangada.node.internal.codec.PeerCodecs;
-import io.jangada.node.internal.queue.PendingProposals.PendingProposal;
-import io.jangada.node.internal.session.SessionReply;
+import io.jangada.node.internal.queue.PendingProposal;
+import io.jangada.node.internal.session.ProposalReply;
+import io.jangada.node.internal.timing.PhaseListeners;
 import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionError;
@@ -10,6 +11,7 @@ import io.jangada.node.session.SessionId;
 import io.jangada.raft.Bytes;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,9 +22,9 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
         return submit(SessionCommand.Open.of(idleTimeout), 0)
                 .thenApply(reply ->
                         switch (reply) {
-                            case SessionReply.Opened<R>(var id) ->
+                            case ProposalReply.Opened<R>(var id) ->
                                     new OpenSessionOutcome.Opened(id);
-                            case SessionReply.Answered<R>(SessionOutcome.Rejected<R>(var error)) ->
+                            case ProposalReply.Answered<R>(SessionOutcome.Rejected<R>(var error)) ->
                                     new OpenSessionOutcome.Rejected(error);
                             default -> new OpenSessionOutcome.Failed(failureOf(reply));
                         });
@@ -37,59 +39,65 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
         return submit(new SessionCommand.Close(Objects.requireNonNull(id, "id")), 0)
                 .thenApply(reply ->
                         switch (reply) {
-                            case SessionReply.Closed<R>() -> new CloseSessionOutcome.Closed();
-                            case SessionReply.Answered<R>(SessionOutcome.Rejected<R>(var error)) ->
+                            case ProposalReply.Closed<R>() -> new CloseSessionOutcome.Closed();
+                            case ProposalReply.Answered<R>(SessionOutcome.Rejected<R>(var error)) ->
                                     new CloseSessionOutcome.Rejected(error);
                             default -> new CloseSessionOutcome.Failed(failureOf(reply));
                         });
     }
 
-    private static <R> SessionOutcome<R> outcomeOf(SessionReply<R> reply) {
-        return ((SessionReply.Answered<R>) reply).outcome();
+    private static <R> SessionOutcome<R> outcomeOf(ProposalReply<R> reply) {
+        return ((ProposalReply.Answered<R>) reply).outcome();
     }
 
-    private static <R> Reason failureOf(SessionReply<R> reply) {
+    private static <R> Reason failureOf(ProposalReply<R> reply) {
         return ((SessionOutcome.Failed<R>) outcomeOf(reply)).reason();
     }
 
+    private CompletableFuture<ProposalReply<R>> submit(SessionCommand command, int commandBytes) {
+        CompletableFuture<ProposalReply<R>> reply = new CompletableFuture<>();
+        member.submit(
+                List.of(
+                        new PendingProposal<R>(
+                                command.encode(),
+                                commandBytes,
+                                true,
+                                PhaseListeners.take(),
+                                reply::complete)));
+        return reply;
+    }
+
     /**
-     * A member that has just started is at the initial cluster version until it has applied its
+     * Returns whether a session command may be proposed now. Otherwise this class answers it, or
+     * submits it again later.
+     *
+     * <p>A member that has just started is at the initial cluster version until it has applied its
      * log, so only a linearizable read can show that the cluster is too old for sessions.
      */
-    private CompletableFuture<SessionReply<R>> submit(SessionCommand command, int commandBytes) {
-        if (!hasCodec || isVersionRaised()) {
-            return submitIfSupported(command, commandBytes);
+    boolean tryAdmit(PendingProposal<R> pending) {
+        if (hasCodec && !isVersionRaised()) {
+            var unused = member.read(ReadMode.READ_INDEX).thenAccept(read -> resume(pending, read));
+            return false;
         }
-        return member.read(ReadMode.READ_INDEX)
-                .thenCompose(read ->
-                        read instanceof ReadOutcome.Refused(var why)
-                                ? failed(why == Reason.TIMED_OUT ? Reason.NO_LEADER : why)
-                                : submitIfSupported(command, commandBytes));
+        if (!hasCodec || wouldStopPeer()) {
+            pending.answer(ProposalReply.rejected(SessionError.UNSUPPORTED));
+            return false;
+        }
+        return true;
+    }
+
+    private void resume(PendingProposal<R> pending, ReadOutcome read) {
+        if (read instanceof ReadOutcome.Refused(var why)) {
+            pending.fail(why == Reason.TIMED_OUT ? Reason.NO_LEADER : why);
+        } else if (isVersionRaised()) {
+            member.submit(List.of(pending));
+        } else {
+            pending.answer(ProposalReply.rejected(SessionError.UNSUPPORTED));
+        }
     }
 
     private boolean isVersionRaised() {
         return member.clusterVersion() >= SessionCommand.CLUSTER_VERSION;
-    }
-
-    private CompletableFuture<SessionReply<R>> submitIfSupported(
-            SessionCommand command, int commandBytes) {
-        if (!hasCodec || !isVersionRaised() || wouldStopPeer()) {
-            return CompletableFuture.completedFuture(
-                    SessionReply.rejected(SessionError.UNSUPPORTED));
-        }
-        CompletableFuture<SessionReply<R>> reply = new CompletableFuture<>();
-        PendingProposal<R> pending = member.submit(command.encode(), commandBytes, reply);
-        var unused =
-                pending.future.thenAccept(outcome -> {
-                    if (outcome instanceof Outcome.Refused<R>(var why)) {
-                        reply.complete(SessionReply.failed(why));
-                    }
-                });
-        return reply;
-    }
-
-    private CompletableFuture<SessionReply<R>> failed(Reason why) {
-        return CompletableFuture.completedFuture(SessionReply.failed(why));
     }
 
     /** While sessions exist, a peer without a result codec stops whatever this member proposes. */

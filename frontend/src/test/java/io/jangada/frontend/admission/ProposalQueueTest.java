@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 final class ProposalQueueTest {
     private static final String BUSY = "busy";
@@ -23,7 +23,32 @@ final class ProposalQueueTest {
     private int room;
     private int leaderRefusals;
     private long nowNanos;
-    private final ProposalQueue queue = new ProposalQueue(() -> room == 0, () -> nowNanos);
+    private final ProposalQueue<TestWrite> queue =
+            new ProposalQueue<>(this::propose, () -> room == 0, () -> nowNanos);
+
+    private final class TestWrite extends ProposalQueue.Write {
+        final List<String> outcomes = new ArrayList<>();
+        private final CallMemory call;
+
+        TestWrite(CallMemory call) {
+            this.call = call;
+        }
+
+        @Override
+        protected CallMemory memory() {
+            return call;
+        }
+
+        @Override
+        protected ScheduledExecutorService eventLoop() {
+            return loop.eventLoop();
+        }
+
+        @Override
+        protected void refuse() {
+            outcomes.add(BUSY);
+        }
+    }
 
     private CallMemory newCall(ClientMemory client) {
         CallMemory call = new CallMemory(client, loop.eventLoop(), 0, () -> false);
@@ -40,17 +65,19 @@ final class ProposalQueueTest {
     }
 
     private List<String> write(CallMemory call) {
-        List<String> outcomes = new ArrayList<>();
-        queue.submit(call, loop.eventLoop(), this::propose, BUSY, outcomes::add);
-        return outcomes;
+        TestWrite write = new TestWrite(call);
+        queue.submit(List.of(write));
+        return write.outcomes;
     }
 
-    private void propose(Consumer<String> report) {
-        if (room == 0 || leaderRefusals-- > 0) {
-            report.accept(BUSY);
-        } else {
-            room--;
-            report.accept(APPLIED);
+    private void propose(List<TestWrite> writes) {
+        for (TestWrite write : writes) {
+            if (room > 0 && leaderRefusals-- <= 0) {
+                room--;
+                write.outcomes.add(APPLIED);
+            } else if (!queue.tryWaitAgain(write)) {
+                write.refuse();
+            }
         }
     }
 
@@ -69,6 +96,19 @@ final class ProposalQueueTest {
         assertThat(write(lastOfCalls(5))).containsExactly(BUSY);
         poll();
         assertThat(light).containsExactly(APPLIED);
+    }
+
+    @Test
+    void writeThatLosesTheRoomToItsOwnBatchGetsTheNextRoom() {
+        room = 1;
+        TestWrite heavy = new TestWrite(lastOfCalls(5));
+        TestWrite light = new TestWrite(lastOfCalls(1));
+        queue.submit(List.of(heavy, light));
+        assertThat(heavy.outcomes).containsExactly(APPLIED);
+
+        room = 1;
+        assertThat(write(lastOfCalls(5))).containsExactly(BUSY);
+        assertThat(light.outcomes).containsExactly(APPLIED);
     }
 
     @Test

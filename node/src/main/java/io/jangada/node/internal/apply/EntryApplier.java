@@ -1,14 +1,14 @@
 package io.jangada.node.internal.apply;
 
 import io.jangada.node.ClusterVersion;
-import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
+import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.queue.PendingProposals;
-import io.jangada.node.internal.queue.PendingProposals.PendingProposal;
+import io.jangada.node.internal.queue.ProposalCompletion;
+import io.jangada.node.internal.session.ProposalReply;
 import io.jangada.node.internal.session.SessionApplier;
-import io.jangada.node.internal.session.SessionReply;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.internal.wire.Fragment;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Objects;
 
 /**
  * Gives one committed entry its effect on the state machine and on the member's {@link NodeState}.
@@ -32,16 +32,8 @@ import java.util.function.Predicate;
  * apply thread.
  */
 public final class EntryApplier<R> {
-    /**
-     * An applied proposal of this member.
-     *
-     * @param result what the state machine returned for it, if anything
-     * @param deliver answers the caller; false if the caller already has an answer
-     */
-    private record Completion<R>(
-            PendingProposal<R> pending,
-            @Nullable R result,
-            Predicate<PendingProposal<R>> deliver) {}
+    /** An applied proposal of this member. */
+    private record Applied<R>(PendingProposal<R> pending, ProposalReply<R> reply) {}
 
     private final MachineAdapter<R> adapter;
     private final StateMachine<R> machine;
@@ -51,7 +43,7 @@ public final class EntryApplier<R> {
     private final ServerId self;
     private final long boot;
     private final Runnable requestSnapshot;
-    private List<Completion<R>> completions = new ArrayList<>();
+    private List<Applied<R>> applied = new ArrayList<>();
     private volatile long duplicates;
 
     /** The newest fragment of this member's incomplete command after the last batch, or null. */
@@ -124,26 +116,23 @@ public final class EntryApplier<R> {
             machine.applyWithoutResult(index, command);
             return;
         }
-        R result = machine.apply(index, command);
-        Outcome<R> outcome = new Outcome.Applied<>(index, result);
-        hold(id, result, pending -> pending.future.complete(outcome));
+        hold(id, ProposalReply.applied(index, machine.apply(index, command)));
     }
 
     private void applyInSession(long index, ProposalId id, @Nullable SessionCommand command) {
         if (command == null || own.clusterVersion() < SessionCommand.CLUSTER_VERSION) {
             return; // No member proposes this, and every member drops it alike.
         }
-        SessionReply<R> reply = sessions.apply(index, command, id.boot(), isOwn(id));
-        hold(id, firstResult(reply), pending -> pending.completeSession(reply));
+        hold(id, sessions.apply(index, command, id.boot(), isOwn(id)));
     }
 
-    /** Keeps a result until the batch ends, or releases it if no caller waits for it. */
-    private void hold(ProposalId id, @Nullable R result, Predicate<PendingProposal<R>> deliver) {
+    /** Keeps a reply until the batch ends, or releases its result if no caller waits for it. */
+    private void hold(ProposalId id, @Nullable ProposalReply<R> reply) {
         PendingProposal<R> pending = isOwn(id) ? proposals.onApplied(id.sequence()) : null;
         if (pending != null) {
-            completions.add(new Completion<>(pending, result, deliver));
+            applied.add(new Applied<>(pending, Objects.requireNonNull(reply)));
         } else {
-            release(result);
+            release(reply);
         }
     }
 
@@ -175,31 +164,37 @@ public final class EntryApplier<R> {
 
     /** Answers the batch's proposals with their results, or with {@code failure} if not null. */
     void completeProposals(@Nullable Reason failure) {
-        List<Completion<R>> batch = completions;
+        List<Applied<R>> batch = applied;
         if (batch.isEmpty()) {
             return;
         }
-        completions = new ArrayList<>();
-        for (Completion<R> completion : batch) {
+        applied = new ArrayList<>(batch.size());
+        List<ProposalCompletion<R>> answered = new ArrayList<>(batch.size());
+        for (Applied<R> each : batch) {
             if (failure != null) {
-                completion.pending().future.complete(new Outcome.Refused<>(failure));
+                each.pending().fail(failure);
             }
-            if (failure != null || !completion.deliver().test(completion.pending())) {
-                release(completion.result());
+            ProposalCompletion<R> caller = each.pending().claimCompletion();
+            if (caller != null && caller.complete(each.reply())) {
+                answered.add(caller);
+            } else {
+                release(each.reply());
             }
         }
+        answered.forEach(ProposalCompletion::flush);
         proposals.onDelivered();
     }
 
-    private void release(@Nullable R result) {
+    private void release(@Nullable ProposalReply<R> reply) {
+        R result = firstResult(reply);
         if (result != null) {
             adapter.releaseResult(result);
         }
     }
 
     /** Returns the result in a reply if it comes from the state machine, and not from the cache. */
-    private static <R> @Nullable R firstResult(@Nullable SessionReply<R> reply) {
-        return reply instanceof SessionReply.Answered<R> answered
+    private static <R> @Nullable R firstResult(@Nullable ProposalReply<R> reply) {
+        return reply instanceof ProposalReply.Answered<R> answered
                         && answered.outcome()
                                 instanceof
                                 SessionOutcome.Applied<R>(long index, R result, boolean repeated)

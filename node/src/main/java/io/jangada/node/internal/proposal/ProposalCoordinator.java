@@ -1,7 +1,6 @@
 package io.jangada.node.internal.proposal;
 
 import io.jangada.node.Config;
-import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.apply.Applier;
 import io.jangada.node.internal.context.KnownLeader;
@@ -217,8 +216,7 @@ public final class ProposalCoordinator<R> {
     }
 
     public void stop() {
-        Outcome<R> refused = new Outcome.Refused<>(Reason.STOPPED);
-        proposals.stop().forEach(pending -> pending.future.complete(refused));
+        proposals.stop().forEach(pending -> pending.fail(Reason.STOPPED));
         proposals.failUndelivered(Long.MAX_VALUE, Reason.STOPPED);
     }
 }

@@ -1,12 +1,11 @@
 package io.jangada.node.internal.proposal;
 
 import io.jangada.node.Config;
-import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.queue.ForwardWindow;
+import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.queue.PendingProposals;
-import io.jangada.node.internal.queue.PendingProposals.PendingProposal;
 import io.jangada.node.internal.timing.Phase;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.Fragment;
@@ -132,8 +131,7 @@ public final class ProposalForwarder<R> {
             unsentQueue.clear();
             PendingProposals.UnsentProposals<R> unsent = proposals.takeUnsent(resendCount);
             unsentQueue.addAll(unsent.pending());
-            Outcome<R> unknown = new Outcome.Refused<>(Reason.TIMED_OUT);
-            unsent.unknown().forEach(pending -> pending.future.complete(unknown));
+            unsent.unknown().forEach(pending -> pending.fail(Reason.TIMED_OUT));
             resendCount = 0;
         } else {
             unsentQueue.addAll(proposals.takeNew());
@@ -216,7 +214,7 @@ public final class ProposalForwarder<R> {
     }
 
     private ProposalId idOf(PendingProposal<R> pending) {
-        return new ProposalId(config.self(), boot, pending.sequence, pending.isSessionCommand());
+        return new ProposalId(config.self(), boot, pending.sequence, pending.inSession);
     }
 
     /** Handles the result of proposing a batch, and returns whether there was progress. */
@@ -244,7 +242,7 @@ public final class ProposalForwarder<R> {
         }
         PendingProposal<R> taken = proposals.remove(pending.sequence);
         if (taken != null) {
-            taken.future.complete(new Outcome.Refused<>(Reason.BUSY));
+            taken.fail(Reason.BUSY);
         }
         return true;
     }
@@ -281,8 +279,7 @@ public final class ProposalForwarder<R> {
         }
         for (PendingProposal<R> pending : expired) {
             Reason unsent = pending.deadline > now ? Reason.BUSY : Reason.NO_LEADER;
-            pending.future.complete(
-                    new Outcome.Refused<>(pending.everSent ? Reason.TIMED_OUT : unsent));
+            pending.fail(pending.everSent ? Reason.TIMED_OUT : unsent);
         }
     }
 }

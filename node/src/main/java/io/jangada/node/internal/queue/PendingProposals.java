@@ -1,12 +1,8 @@
 package io.jangada.node.internal.queue;
 
-import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.budget.MemoryShare;
-import io.jangada.node.internal.session.SessionReply;
-import io.jangada.node.internal.timing.Phase;
 import io.jangada.node.internal.timing.ProposalPhases;
-import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
 
 import org.jspecify.annotations.Nullable;
@@ -15,76 +11,16 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * This member's proposals from submission to completion, bounded by count and by bytes.
  *
  * <p>Three kinds of threads meet here: callers add proposals, the driver takes new ones and expires
  * old ones, and the applier completes them. One lock, held briefly, is cheaper than the queues that
- * would avoid it. Futures are completed outside the lock.
+ * would avoid it. Callers are answered outside the lock.
  */
 public final class PendingProposals<R> {
-    /**
-     * One proposal. The lock guards {@code sequence} and {@code done}; the driver owns the other
-     * mutable fields.
-     */
-    public static final class PendingProposal<R> {
-        public final Bytes command;
-        public final long deadline;
-
-        /** True if the command is split over several log entries. */
-        public final boolean fragmented;
-
-        public final CompletableFuture<Outcome<R>> future = new CompletableFuture<>();
-
-        /** Null unless this is a session command, whose {@link #future} reports only failures. */
-        private final @Nullable CompletableFuture<SessionReply<R>> sessionReply;
-
-        public long sequence;
-
-        /** True if the proposal was sent to the current leader. */
-        public boolean sentToLeader;
-
-        /** True if the proposal was ever sent to a leader, so that it may still be applied. */
-        public boolean everSent;
-
-        /** Null unless the caller has attached a listener. Set before the proposal is offered. */
-        public @Nullable ProposalPhases phases;
-
-        public boolean expired;
-        private boolean done;
-
-        public PendingProposal(
-                Bytes command,
-                long deadline,
-                boolean fragmented,
-                @Nullable CompletableFuture<SessionReply<R>> sessionReply) {
-            this.sessionReply = sessionReply;
-            this.fragmented = fragmented;
-            this.command = command;
-            this.deadline = deadline;
-        }
-
-        /** Driver thread. */
-        public void enter(Phase phase) {
-            if (phases != null) {
-                phases.enter(sequence, phase);
-            }
-        }
-
-        public boolean isSessionCommand() {
-            return sessionReply != null;
-        }
-
-        /** Returns false if the caller already has an answer. */
-        public boolean completeSession(@Nullable SessionReply<R> reply) {
-            return Objects.requireNonNull(sessionReply).complete(Objects.requireNonNull(reply));
-        }
-    }
-
-    /** The heap that a proposal takes beside its command: itself, its futures and callbacks. */
+    /** The heap that a proposal takes beside its command: itself and its completion. */
     private static final int OVERHEAD_BYTES = 256;
 
     private static final int SHARED_SLOTS_MIN = 16;
@@ -155,19 +91,37 @@ public final class PendingProposals<R> {
     }
 
     /**
-     * Adds a proposal and returns null, or returns why it is rejected. A command of any size fits
-     * if nothing is pending.
+     * Adds as many of the proposals as fit, and fails the others. Returns whether more new
+     * proposals are now queued than the driver will collect by itself.
      */
-    public synchronized @Nullable Reason offer(PendingProposal<R> pending) {
+    public boolean offerAll(List<PendingProposal<R>> batch) {
+        List<PendingProposal<R>> rejected = new ArrayList<>();
+        Reason why;
+        boolean wakesDriver;
+        synchronized (this) {
+            for (PendingProposal<R> pending : batch) {
+                if (!tryAdd(pending)) {
+                    rejected.add(pending);
+                }
+            }
+            why = stopped ? Reason.STOPPED : Reason.BUSY;
+            wakesDriver = rejected.size() < batch.size() && newProposals.size() > wakeThreshold;
+        }
+        fail(rejected, why);
+        return wakesDriver;
+    }
+
+    /** A command of any size fits if nothing is pending. */
+    private boolean tryAdd(PendingProposal<R> pending) {
         if (stopped) {
-            return Reason.STOPPED;
+            return false;
         }
         int size = pending.command.size();
         if (count >= limit
                 || (count > 0 && bytes + size > bytesMax)
                 || !account.hasRoomFor((long) size + OVERHEAD_BYTES)) {
             failedCount++;
-            return Reason.BUSY;
+            return false;
         }
         if (2 * count >= slots.length) {
             growSlots();
@@ -184,7 +138,7 @@ public final class PendingProposals<R> {
         byAge.add(pending);
         byAgeBytes += size;
         purgeCompleted();
-        return null;
+        return true;
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"})
@@ -235,11 +189,6 @@ public final class PendingProposals<R> {
     /** Lets this many new proposals queue without waking the driver, until it next takes them. */
     public synchronized void setWakeThreshold(int proposals) {
         wakeThreshold = proposals;
-    }
-
-    /** Whether more new proposals are queued than the driver will collect by itself. */
-    public synchronized boolean shouldWakeDriver() {
-        return newProposals.size() > wakeThreshold;
     }
 
     /** Returns the proposals added since the last call, in sequence order. */
@@ -371,11 +320,9 @@ public final class PendingProposals<R> {
         failUndelivered(now, why);
     }
 
-    private void fail(List<PendingProposal<R>> late, Reason why) {
-        for (PendingProposal<R> pending : late) {
-            if (!pending.future.isDone()) { // Completing it again would run its waiting callbacks.
-                pending.future.complete(new Outcome.Refused<>(why));
-            }
+    private void fail(List<PendingProposal<R>> failed, Reason why) {
+        for (PendingProposal<R> pending : failed) {
+            pending.fail(why);
         }
     }
 

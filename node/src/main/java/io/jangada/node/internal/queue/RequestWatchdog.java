@@ -13,8 +13,8 @@ import java.util.function.Function;
 
 /**
  * Ends the waits of callers when the driver cannot: a listener or a callback blocks the Raft
- * thread, or that thread has ended and closing waits for the state machine. It only completes
- * futures, so a proposal may still be applied. It sleeps while the member has no requests.
+ * thread, or that thread has ended and closing waits for the state machine. It only answers
+ * callers, so a proposal may still be applied. It sleeps while the member has no requests.
  */
 public final class RequestWatchdog implements Part {
     /** The time between two turns while the member has requests. */

@@ -59,14 +59,14 @@ public final class SessionApplier<R> {
      * @return the reply, which may be null unless {@code own}
      * @throws MissingCodecException if the state machine has no codec
      */
-    public @Nullable SessionReply<R> apply(
+    public @Nullable ProposalReply<R> apply(
             long index, SessionCommand command, long proposerBoot, boolean own) {
         GuardedCodec<R> results = requireCodec();
         return switch (command) {
             case SessionCommand.Open(int idleTimeoutMillis) -> {
                 SessionId id = new SessionId(index, nonce(index, proposerBoot));
                 table.open(id, idleTimeoutMillis);
-                yield new SessionReply.Opened<>(id);
+                yield new ProposalReply.Opened<>(id);
             }
             case SessionCommand.Request request -> applyRequest(index, request, results, own);
             case SessionCommand.Close(SessionId id) -> {
@@ -74,7 +74,7 @@ public final class SessionApplier<R> {
                 if (session != null) {
                     table.remove(session);
                 }
-                yield new SessionReply.Closed<>();
+                yield new ProposalReply.Closed<>();
             }
         };
     }
@@ -85,21 +85,21 @@ public final class SessionApplier<R> {
                 ByteBuffer.allocate(2 * Long.BYTES).putLong(proposerBoot).putLong(index).flip());
     }
 
-    private @Nullable SessionReply<R> applyRequest(
+    private @Nullable ProposalReply<R> applyRequest(
             long index, SessionCommand.Request request, GuardedCodec<R> results, boolean own) {
         RequestId id = request.id();
         Session session = table.find(id.session());
         if (session == null) {
-            return SessionReply.rejected(SessionError.EXPIRED);
+            return ProposalReply.rejected(SessionError.EXPIRED);
         }
         table.use(session, index, id.firstIncomplete());
         if (id.sequence() < session.firstIncomplete) {
-            return SessionReply.rejected(SessionError.STALE_SEQUENCE);
+            return ProposalReply.rejected(SessionError.STALE_SEQUENCE);
         }
         AppliedRequest first = session.requests.get(id.sequence());
         if (first != null) {
             if (first.fingerprint != request.fingerprint()) {
-                return SessionReply.rejected(SessionError.COMMAND_MISMATCH);
+                return ProposalReply.rejected(SessionError.COMMAND_MISMATCH);
             }
             return own ? answerRetry(first, results) : null;
         }
@@ -119,17 +119,17 @@ public final class SessionApplier<R> {
                 id.sequence(),
                 new AppliedRequest(index, request.fingerprint(), summary, response));
         observer.executed(index, id);
-        return new SessionReply.Answered<>(new SessionOutcome.Applied<>(index, result, false));
+        return new ProposalReply.Answered<>(new SessionOutcome.Applied<>(index, result, false));
     }
 
-    private SessionReply<R> answerRetry(AppliedRequest first, GuardedCodec<R> results) {
+    private ProposalReply<R> answerRetry(AppliedRequest first, GuardedCodec<R> results) {
         SessionOutcome<R> outcome = results.decode(first);
         if (outcome instanceof SessionOutcome.Applied) {
             retriesAnswered.incrementAndGet();
         } else {
             responsesUnavailable.incrementAndGet();
         }
-        return new SessionReply.Answered<>(outcome);
+        return new ProposalReply.Answered<>(outcome);
     }
 
     /**

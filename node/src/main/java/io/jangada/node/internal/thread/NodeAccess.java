@@ -10,12 +10,14 @@ import io.jangada.node.Stop;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
 
 import java.lang.invoke.MethodHandles;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 
@@ -53,6 +55,12 @@ public abstract class NodeAccess {
             Stop stop,
             Function<ServerId, String> names,
             VersionSupport versions);
+
+    /**
+     * Proposes a batch with one hand-off to the Raft thread. Unlike {@link Node#propose}, it does
+     * not check commands against the codec of a typed state machine.
+     */
+    public abstract <R> void submit(Node<R> node, List<PendingProposal<R>> batch);
 
     /**
      * Proposes a large entry that every member stores and then drops as a duplicate. It may be

@@ -10,9 +10,12 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.queue.DriverInbox;
+import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
+import io.jangada.node.internal.queue.ProposalCompletion;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
+import io.jangada.node.internal.session.ProposalReply;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.internal.wire.ProposalId;
@@ -45,6 +48,8 @@ class ApplierTest {
     private final Counter counter = counterWithCodec();
     private final PendingProposals<Long> proposals =
             new PendingProposals<>(16, 1000, MemoryShare.UNLIMITED);
+    private final List<Outcome<Long>> outcomes = new ArrayList<>();
+    private final List<Integer> outcomesAtFlush = new ArrayList<>();
     private final PendingReads reads = new PendingReads(16);
     private final DriverInbox inbox =
             new DriverInbox(16, 1000, 150, () -> {}, MemoryShare.UNLIMITED);
@@ -114,8 +119,7 @@ class ApplierTest {
     @Test
     void deliversResultsBeforeASlowBacklogIsApplied() {
         nanosPerUnit = TURN_NANOS_MAX / 2;
-        var first = new PendingProposals.PendingProposal<Long>(Bytes.utf8("1"), 100, false, null);
-        assertThat(proposals.offer(first)).isNull();
+        PendingProposal<Long> first = offer("1");
         CompletableFuture<ReadOutcome> read =
                 reads.offer(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED);
         applier.read(1, reads.take(0).getFirst());
@@ -126,7 +130,7 @@ class ApplierTest {
 
         assertThat(applier.turn()).isTrue();
         assertThat(counter.sum).isEqualTo(2);
-        assertThat(first.future).isDone();
+        assertThat(outcomes).hasSize(1);
         assertThat(read).isCompletedWithValue(new ReadOutcome.Ready(2));
 
         assertThat(applier.turn()).isTrue();
@@ -180,19 +184,49 @@ class ApplierTest {
 
     @Test
     void completesProposalOnlyForMatchingProposalId() {
-        PendingProposals.PendingProposal<Long> pending =
-                new PendingProposals.PendingProposal<>(Bytes.utf8("5"), 100, false, null);
-        assertThat(proposals.offer(pending)).isNull();
+        PendingProposal<Long> pending = offer("5");
         Payload other =
                 EntryCodec.encode(
                         new ProposalId(SELF, BOOT + 1, pending.sequence), Bytes.utf8("3"));
         applier.apply(1, List.of(other), _ -> 1);
         applier.turn();
-        assertThat(pending.future).isNotDone();
+        assertThat(outcomes).isEmpty();
 
         applier.apply(2, List.of(command(5, pending.sequence)), _ -> 1);
         applier.turn();
-        assertThat(pending.future.join()).isEqualTo(new Outcome.Applied<>(2, 8L));
+        assertThat(outcomes).containsExactly(new Outcome.Applied<>(2, 8L));
+    }
+
+    @Test
+    void flushesOnlyWhenTheWholeBatchHasItsReplies() {
+        PendingProposal<Long> first = offer("1");
+        PendingProposal<Long> second = offer("2");
+        applier.apply(1, List.of(command(1, first.sequence), command(2, second.sequence)), _ -> 1);
+
+        applier.turn();
+
+        assertThat(outcomesAtFlush).containsExactly(2, 2);
+    }
+
+    private PendingProposal<Long> offer(String command) {
+        ProposalCompletion<Long> completion =
+                new ProposalCompletion<>() {
+                    @Override
+                    public boolean complete(ProposalReply<Long> reply) {
+                        return outcomes.add(reply.toOutcome());
+                    }
+
+                    @Override
+                    public void flush() {
+                        outcomesAtFlush.add(outcomes.size());
+                    }
+                };
+        PendingProposal<Long> pending =
+                new PendingProposal<>(
+                        Bytes.utf8(command), command.length(), false, null, completion);
+        pending.deadline = 100;
+        assertThat(proposals.offerAll(List.of(pending))).isTrue();
+        return pending;
     }
 
     @Test
@@ -352,12 +386,8 @@ class ApplierTest {
 
     @Test
     void proposalCoveredBySnapshotEndsAsUnknownAndIsNotResent() {
-        PendingProposals.PendingProposal<Long> inside =
-                new PendingProposals.PendingProposal<>(Bytes.utf8("1"), 100, false, null);
-        PendingProposals.PendingProposal<Long> behind =
-                new PendingProposals.PendingProposal<>(Bytes.utf8("2"), 100, false, null);
-        assertThat(proposals.offer(inside)).isNull();
-        assertThat(proposals.offer(behind)).isNull();
+        PendingProposal<Long> inside = offer("1");
+        PendingProposal<Long> behind = offer("2");
         inside.everSent = true;
         behind.everSent = true;
         Applier<Long> elsewhere =
@@ -375,6 +405,6 @@ class ApplierTest {
 
         assertThat(unsent.unknown()).containsExactly(inside);
         assertThat(unsent.pending()).containsExactly(behind);
-        assertThat(inside.future).as("the forwarder completes it").isNotDone();
+        assertThat(outcomes).as("the forwarder completes it").isEmpty();
     }
 }

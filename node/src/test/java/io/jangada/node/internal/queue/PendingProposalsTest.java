@@ -2,11 +2,12 @@ package io.jangada.node.internal.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.budget.MemoryShare;
-import io.jangada.node.internal.queue.PendingProposals.PendingProposal;
 import io.jangada.raft.Bytes;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -15,6 +16,29 @@ import java.util.List;
 class PendingProposalsTest {
     private final PendingProposals<String> proposals =
             new PendingProposals<>(4, 100, MemoryShare.UNLIMITED);
+
+    private final List<Outcome<String>> outcomes = new ArrayList<>();
+
+    @Test
+    void takesWhatFitsOfABatchAndFailsTheRest() {
+        List<PendingProposal<String>> batch =
+                List.of(pending(60, 10), pending(41, 10), pending(40, 10));
+
+        assertThat(proposals.offerAll(batch)).isTrue();
+
+        assertThat(proposals.takeNew()).containsExactly(batch.get(0), batch.get(2));
+        assertThat(outcomes).containsExactly(new Outcome.Refused<>(Reason.BUSY));
+    }
+
+    @Test
+    void answersACallerOnlyOnce() {
+        PendingProposal<String> one = offer(1, 10);
+
+        proposals.abandon(10, Reason.TIMED_OUT);
+        one.fail(Reason.STOPPED);
+
+        assertThat(outcomes).containsExactly(new Outcome.Refused<>(Reason.TIMED_OUT));
+    }
 
     @Test
     void assignsSequencesInCallOrder() {
@@ -31,8 +55,7 @@ class PendingProposalsTest {
         for (int i = 0; i < 4; i++) {
             offer(1, 10);
         }
-        assertThat(proposals.offer(new PendingProposal<>(Bytes.EMPTY, 10, false, null)))
-                .isEqualTo(Reason.BUSY);
+        assertThat(offer(proposals, pending(0, 10))).isEqualTo(Reason.BUSY);
         assertThat(proposals.failedCount()).isEqualTo(1);
     }
 
@@ -44,7 +67,7 @@ class PendingProposalsTest {
         List<PendingProposal<String>> all = new ArrayList<>();
         for (int i = 0; i < 2_000; i++) {
             PendingProposal<String> next = pending(1, Long.MAX_VALUE);
-            assertThat(many.offer(next)).isNull();
+            assertThat(offer(many, next)).isNull();
             all.add(next);
         }
         many.updateLimit(0, limit);
@@ -56,12 +79,12 @@ class PendingProposalsTest {
         many.updateLimit(100, limit);
 
         assertThat(many.isBusy()).isTrue();
-        assertThat(many.offer(pending(1, 10))).isEqualTo(Reason.BUSY);
+        assertThat(offer(many, pending(1, 10))).isEqualTo(Reason.BUSY);
         for (int i = 150; i < 801; i++) {
             many.onApplied(all.get(i).sequence);
         }
         assertThat(many.isBusy()).as("fewer are pending than complete in 800").isFalse();
-        assertThat(many.offer(pending(1, 10))).isNull();
+        assertThat(offer(many, pending(1, 10))).isNull();
     }
 
     @Test
@@ -70,26 +93,26 @@ class PendingProposalsTest {
                 new PendingProposals<>(1 << 12, 1 << 20, MemoryShare.UNLIMITED);
         AdaptiveProposalLimit limit = new AdaptiveProposalLimit(1 << 12, 800, 1 << 20);
         for (int i = 0; i < 2_000; i++) {
-            many.offer(pending(1, i < 600 ? 100 : 200));
+            offer(many, pending(1, i < 600 ? 100 : 200));
         }
         many.updateLimit(0, limit);
 
         assertThat(many.expire(100)).hasSize(600);
         many.updateLimit(100, limit);
 
-        assertThat(many.offer(pending(1, 200))).isNull();
+        assertThat(offer(many, pending(1, 200))).isNull();
     }
 
     @Test
     void rejectsAsBusyAtByteLimit() {
         offer(60, 10);
-        assertThat(proposals.offer(pending(41, 10))).isEqualTo(Reason.BUSY);
-        assertThat(proposals.offer(pending(40, 10))).isNull();
+        assertThat(offer(proposals, pending(41, 10))).isEqualTo(Reason.BUSY);
+        assertThat(offer(proposals, pending(40, 10))).isNull();
     }
 
     @Test
     void acceptsOneOversizedCommandWhenEmpty() {
-        assertThat(proposals.offer(pending(1000, 10))).isNull();
+        assertThat(offer(proposals, pending(1000, 10))).isNull();
     }
 
     @Test
@@ -99,7 +122,7 @@ class PendingProposalsTest {
         assertThat(proposals.remove(one.sequence)).isSameAs(one);
         assertThat(proposals.remove(one.sequence)).isNull();
         assertThat(proposals.pending()).isZero();
-        assertThat(proposals.offer(pending(100, 10))).isNull();
+        assertThat(offer(proposals, pending(100, 10))).isNull();
     }
 
     @Test
@@ -145,16 +168,31 @@ class PendingProposalsTest {
         PendingProposal<String> one = offer(1, 10);
 
         assertThat(proposals.stop()).containsExactly(one);
-        assertThat(proposals.offer(pending(1, 10))).isEqualTo(Reason.STOPPED);
+        assertThat(offer(proposals, pending(1, 10))).isEqualTo(Reason.STOPPED);
     }
 
     private PendingProposal<String> offer(int bytes, long deadline) {
         PendingProposal<String> pending = pending(bytes, deadline);
-        assertThat(proposals.offer(pending)).isNull();
+        assertThat(offer(proposals, pending)).isNull();
         return pending;
     }
 
-    private static PendingProposal<String> pending(int bytes, long deadline) {
-        return new PendingProposal<>(Bytes.owned(new byte[bytes]), deadline, false, null);
+    /** Returns why the proposal was rejected, or null. */
+    private @Nullable Reason offer(PendingProposals<String> to, PendingProposal<String> pending) {
+        outcomes.clear();
+        to.offerAll(List.of(pending));
+        return outcomes.isEmpty() ? null : ((Outcome.Refused<String>) outcomes.getFirst()).why();
+    }
+
+    private PendingProposal<String> pending(int bytes, long deadline) {
+        PendingProposal<String> pending =
+                new PendingProposal<>(
+                        Bytes.owned(new byte[bytes]),
+                        bytes,
+                        false,
+                        null,
+                        reply -> outcomes.add(reply.toOutcome()));
+        pending.deadline = deadline;
+        return pending;
     }
 }

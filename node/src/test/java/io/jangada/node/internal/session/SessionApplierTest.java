@@ -86,20 +86,20 @@ class SessionApplierTest {
     private final SessionStats stats = applier.stats();
     private long index;
 
-    private SessionReply<String> apply(SessionCommand command) {
+    private ProposalReply<String> apply(SessionCommand command) {
         SessionCommand decoded = requireNonNull(SessionCommand.decode(command.encode()));
         return requireNonNull(applier.apply(++index, decoded, 7, true));
     }
 
     private SessionId open() {
-        return ((SessionReply.Opened<String>) apply(new SessionCommand.Open(1000))).id();
+        return ((ProposalReply.Opened<String>) apply(new SessionCommand.Open(1000))).id();
     }
 
     private SessionOutcome<String> send(
             SessionId session, long sequence, long firstIncomplete, String text) {
         RequestId id = new RequestId(session, sequence, firstIncomplete);
         Bytes command = Bytes.utf8(text);
-        return ((SessionReply.Answered<String>)
+        return ((ProposalReply.Answered<String>)
                         apply(SessionCommand.Request.of(id, command, command)))
                 .outcome();
     }

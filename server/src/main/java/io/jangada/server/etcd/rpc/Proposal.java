@@ -10,10 +10,13 @@ import io.jangada.frontend.memory.StateMemory.Use;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
-import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
+import io.jangada.node.internal.queue.PendingProposal;
+import io.jangada.node.internal.queue.ProposalCompletion;
+import io.jangada.node.internal.session.ProposalReply;
 import io.jangada.node.internal.timing.Phase;
+import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Status;
 import io.jangada.server.etcd.state.EtcdError;
@@ -23,24 +26,25 @@ import io.jangada.server.etcd.state.StateCosts;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
  * Proposes one log entry for a call, and hands the outcome to the call's event loop: a result to
- * {@code onSuccess}, and anything else to the client as an error.
+ * {@code onSuccess}, and anything else to the client as an error. Used by one thread at a time.
  */
-final class Proposal {
+final class Proposal extends ProposalQueue.Write implements ProposalCompletion<Result>, Runnable {
     interface AppliedCallback {
         void onApplied(long index, Result.Answer result);
     }
 
-    private static final Outcome<Result> BUSY = new Outcome.Refused<>(Reason.BUSY);
-    private static final SessionOutcome<Result> BUSY_IN_SESSION =
-            new SessionOutcome.Failed<>(Reason.BUSY);
-
     private final Replica replica;
-    private final ProposalQueue queue;
+    private final ProposalQueue<Proposal> queue;
+    private final WriteBatcher<Proposal> batcher;
     private final StateMemory state;
     private final CallContext call;
     private final Consumer<Throwable> onError;
@@ -55,6 +59,16 @@ final class Proposal {
     /** Why this attempt has asked its session to record {@link Refusal#NO_SPACE}. */
     private io.grpc.@Nullable Status shortage;
 
+    // What is proposed, and the memory that it holds until its outcome.
+    private @Nullable SessionRequest session;
+    private Bytes command = Bytes.EMPTY;
+    private int entryBytes;
+    private Growth growth = Growth.NONE;
+    private Growth sessionRecord = Growth.NONE;
+    private @Nullable Runnable unpin;
+
+    private @Nullable SessionOutcome<Result> outcome;
+
     /**
      * @param admit sees a result first, on the apply thread, and may replace it
      */
@@ -67,6 +81,7 @@ final class Proposal {
         this.admit = admit;
         this.replica = executor.replica();
         this.queue = executor.proposals;
+        this.batcher = executor.writeBatcherOf(call);
         this.state = executor.stateMemory();
         this.call = call;
         this.onError = onError;
@@ -94,14 +109,11 @@ final class Proposal {
 
     /** Proposes {@code entry}, in the call's session if it has one. */
     void submit(Caller caller, Bytes entry, StateDemand demand) {
-        SessionRequest session = SessionRequest.attachedTo(call);
-        if (session == null) {
+        SessionRequest request = SessionRequest.attachedTo(call);
+        if (request == null) {
             submitWithoutSession(entry, demand);
-            return;
-        }
-        Growth growth = state.tryGrow(demand.use(), demand.bytes());
-        if (growth != null) {
-            submitInSession(session, caller, entry, growth);
+        } else if (tryGrow(demand)) {
+            submitInSession(request, caller, entry);
         } else if (demand.use() == Use.RESPONSES
                 && state.mayFitSoon(demand.use(), demand.bytes())) {
             // Most responses take far less than is reserved for them.
@@ -111,57 +123,61 @@ final class Proposal {
         }
     }
 
-    private void submitInSession(
-            SessionRequest session, Caller caller, Bytes entry, Growth growth) {
-        Growth record = state.tryGrow(Use.SESSIONS, StateCosts.ofRequest(session.id()));
+    private void submitInSession(SessionRequest request, Caller caller, Bytes entry) {
+        Growth record = state.tryGrow(Use.SESSIONS, StateCosts.ofRequest(request.id()));
         if (record == null) {
             growth.close();
             onError.accept(SessionErrors.busy(state.describeShortage(Use.SESSIONS)));
             return;
         }
-        Runnable unpin = pinRequest(entry);
-        Bytes identity = session.identity(caller);
-        call.enter(Phase.QUEUE);
-        queue.submit(
-                call.memory(),
-                call.eventLoop(),
-                report ->
-                        call.submitToNode(() ->
-                                replica.proposeInSession(session.id(), entry, identity, report)),
-                BUSY_IN_SESSION,
-                outcome -> {
-                    growth.close();
-                    record.close();
-                    unpin.run();
-                    SessionOutcome<Result> admitted = admit(outcome);
-                    call.execute(() -> complete(session, admitted));
-                });
+        sessionRecord = record;
+        session = request;
+        command = SessionCommand.Request.of(request.id(), entry, request.identity(caller)).encode();
+        enqueue(entry);
     }
 
     void submitWithoutSession(Bytes entry, StateDemand demand) {
-        Growth growth = state.tryGrow(demand.use(), demand.bytes());
-        if (growth == null) {
+        if (tryGrow(demand)) {
+            command = entry;
+            enqueue(entry);
+        } else {
             fail(shortageOf(demand));
-            return;
         }
-        Runnable unpin = pinRequest(entry);
-        call.enter(Phase.QUEUE);
-        queue.submit(
-                call.memory(),
-                call.eventLoop(),
-                report -> call.submitToNode(() -> replica.proposeEncoded(entry, report)),
-                BUSY,
-                outcome -> {
-                    growth.close();
-                    unpin.run();
-                    Outcome<Result> admitted = admit(outcome);
-                    call.execute(() -> complete(admitted));
-                });
     }
 
-    /** A proposal stays pending when its client cancels the call. */
-    private Runnable pinRequest(Bytes entry) {
-        return entry.size() <= CallMemory.INCLUDED_BYTES ? () -> {} : call.memory().pinRequest();
+    private boolean tryGrow(StateDemand demand) {
+        Growth granted = state.tryGrow(demand.use(), demand.bytes());
+        growth = granted == null ? Growth.NONE : granted;
+        return granted != null;
+    }
+
+    private void enqueue(Bytes entry) {
+        if (replica.isTooLarge(entry)) {
+            end(Reason.TOO_LARGE);
+            return;
+        }
+        entryBytes = entry.size();
+        if (entryBytes > CallMemory.INCLUDED_BYTES) {
+            // A proposal stays pending when its client cancels the call.
+            unpin = call.memory().pinRequest();
+        }
+        call.enter(Phase.QUEUE);
+        batcher.submit(this);
+    }
+
+    /** Makes one attempt for each of {@code proposals}. */
+    static void attempt(Replica replica, List<Proposal> proposals) {
+        List<PendingProposal<Result>> batch = new ArrayList<>(proposals.size());
+        for (Proposal each : proposals) {
+            batch.add(
+                    new PendingProposal<>(
+                            each.command,
+                            each.entryBytes,
+                            each.session != null,
+                            each.call.timer(),
+                            each));
+        }
+        replica.submit(batch);
     }
 
     /**
@@ -176,61 +192,111 @@ final class Proposal {
         }
     }
 
+    @Override
+    protected void refuse() {
+        end(Reason.BUSY);
+    }
+
     private io.grpc.Status shortageOf(StateDemand demand) {
         return io.grpc.Status.RESOURCE_EXHAUSTED.withDescription(
                 "etcdserver: " + state.describeShortage(demand.use()));
     }
 
-    private Outcome<Result> admit(Outcome<Result> outcome) {
-        return outcome instanceof Outcome.Applied<Result>(long index, Result.Answer result)
-                ? new Outcome.Applied<>(index, admit.apply(result))
-                : outcome;
+    @Override
+    protected CallMemory memory() {
+        return call.memory();
     }
 
-    private SessionOutcome<Result> admit(SessionOutcome<Result> outcome) {
-        return outcome
-                        instanceof
-                        SessionOutcome.Applied<Result>(
-                                long index,
-                                Result.Answer result,
-                                boolean repeated)
-                ? new SessionOutcome.Applied<>(index, admit.apply(result), repeated)
-                : outcome;
+    @Override
+    protected ScheduledExecutorService eventLoop() {
+        return call.eventLoop();
     }
 
-    private void complete(Outcome<Result> outcome) {
-        switch (outcome) {
-            case Outcome.Applied<Result>(long _, Refusal reason) -> fail(EtcdError.of(reason));
-            case Outcome.Applied<Result>(long index, Result.Answer result) ->
-                    onSuccess.onApplied(index, result);
-            case Outcome.Refused<Result>(Reason reason) -> fail(errorFor(reason));
+    @Override
+    public boolean complete(ProposalReply<Result> reply) {
+        SessionOutcome<Result> answer = ((ProposalReply.Answered<Result>) reply).outcome();
+        try {
+            boolean busy =
+                    answer instanceof SessionOutcome.Failed<Result>(Reason why)
+                            && why == Reason.BUSY;
+            if (!busy || !queue.tryWaitAgain(this)) {
+                finish(answer);
+            }
+        } catch (RuntimeException | VirtualMachineError fault) {
+            // The node's thread must go on with the other proposals.
+            var _ = CallContext.logFailure(fault);
         }
+        return true;
     }
 
-    private void complete(SessionRequest session, SessionOutcome<Result> outcome) {
-        switch (outcome) {
+    @Override
+    public void flush() {
+        batcher.flushCompleted();
+    }
+
+    private void end(Reason why) {
+        finish(new SessionOutcome.Failed<>(why));
+        flush();
+    }
+
+    private void finish(SessionOutcome<Result> answer) {
+        growth.close();
+        sessionRecord.close();
+        if (unpin != null) {
+            unpin.run();
+        }
+        command = Bytes.EMPTY; // Its memory is no longer reserved.
+        outcome = admit(answer);
+        call.enter(Phase.QUEUE);
+        batcher.addCompleted(this);
+    }
+
+    private SessionOutcome<Result> admit(SessionOutcome<Result> answer) {
+        if (answer
+                instanceof
+                SessionOutcome.Applied<Result>(
+                        long index,
+                        Result.Answer result,
+                        boolean repeated)) {
+            return new SessionOutcome.Applied<>(index, admit.apply(result), repeated);
+        }
+        return answer;
+    }
+
+    /** Responds on the event loop. */
+    @Override
+    public void run() {
+        call.enter(Phase.APPLY);
+        call.runInContext(this::respond);
+    }
+
+    private void respond() {
+        switch (Objects.requireNonNull(outcome)) {
             case SessionOutcome.Applied<Result>(long index, Result result, boolean _) ->
-                    complete(session, index, result);
+                    respond(index, result);
             case SessionOutcome.ResponseUnavailable<Result> lost when lost.summary().isEmpty() ->
                     onError.accept(SessionErrors.outcomeLost());
             case SessionOutcome.ResponseUnavailable<Result>(long index, Bytes summary) ->
-                    complete(session, index, DatabaseResultCodec.INSTANCE.decode(summary));
+                    respond(index, DatabaseResultCodec.INSTANCE.decode(summary));
             case SessionOutcome.Rejected<Result>(var error) ->
                     onError.accept(SessionErrors.of(error));
             case SessionOutcome.Failed<Result>(Reason reason) -> fail(errorFor(reason));
         }
     }
 
-    private void complete(SessionRequest session, long index, Result result) {
+    private void respond(long index, Result result) {
+        SessionRequest request = session;
         switch (result) {
+            case Refusal refusal when request == null -> fail(EtcdError.of(refusal));
             case Refusal refusal ->
                     onError.accept(
                             refusal == Refusal.NO_SPACE && shortage != null
                                     ? shortage.asRuntimeException(SessionRequest.recordedTrailers())
                                     : SessionErrors.recorded(refusal));
-            case Result.Answer answer when DatabaseResultCodec.isWithoutResponse(answer) -> {
+            case Result.Answer answer
+                    when request != null && DatabaseResultCodec.isWithoutResponse(answer) -> {
                 call.reportResult(answer);
-                onError.accept(session.responseUnavailable(answer));
+                onError.accept(request.responseUnavailable(answer));
             }
             case Result.Answer answer -> onSuccess.onApplied(index, answer);
         }

@@ -3,13 +3,15 @@ package io.jangada.server.etcd.rpc;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.timing.Phase;
 import io.jangada.node.internal.timing.PhaseListener;
 import io.jangada.node.internal.timing.PhaseListeners;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -17,7 +19,8 @@ import java.util.function.Consumer;
 /**
  * Makes one read index request for all linearizable reads that an event loop receives in one pass.
  * The first read would otherwise wake the Raft thread, and start a round of its own, while the
- * others are still being parsed. No read waits for one that has yet to arrive.
+ * others are still being parsed. No read waits for one that has yet to arrive. The outcome returns
+ * to the event loop in one task.
  *
  * <p>A batch is closed before its request is made, so the read index is never older than any of its
  * reads. Thread-safe.
@@ -27,9 +30,10 @@ final class ReadIndexBatcher {
     private final int pendingMax;
     private final AtomicInteger pending = new AtomicInteger();
 
-    /** Each thread has its own, so that a busy event loop cannot delay the reads of another. */
-    @SuppressWarnings("ThreadLocalUsage") // The members of one process share the event loops.
-    private final ThreadLocal<Batch> batches = ThreadLocal.withInitial(Batch::new);
+    /** Each event loop has its own, so that a busy one cannot delay the reads of another. */
+    private final Map<Executor, LoopQueue<Read>> queues = new ConcurrentHashMap<>();
+
+    private record Read(@Nullable PhaseListener listener, Consumer<ReadOutcome> callback) {}
 
     /**
      * @param requester requests a read index, and calls its argument with the outcome
@@ -41,76 +45,61 @@ final class ReadIndexBatcher {
     }
 
     /**
-     * Calls {@code callback} once, usually on the Raft thread, so it must not block.
+     * Calls {@code callback} once, in a later task of {@code eventLoop}.
      *
-     * @param eventLoop the event loop that received the read
-     */
-    void read(Executor eventLoop, Consumer<ReadOutcome> callback) {
-        read(eventLoop, null, callback);
-    }
-
-    /**
-     * Like {@link #read(Executor, Consumer)}, and tells {@code listener} the phases of the batch.
+     * @param listener follows the read through the phases of its batch
      */
     void read(
             Executor eventLoop, @Nullable PhaseListener listener, Consumer<ReadOutcome> callback) {
         if (pending.incrementAndGet() > pendingMax) {
             pending.decrementAndGet();
-            callback.accept(new ReadOutcome.Refused(Reason.BUSY));
+            eventLoop.execute(() -> callback.accept(new ReadOutcome.Refused(Reason.BUSY)));
             return;
         }
-        Batch batch = batches.get();
-        if (batch.add(callback, listener)) {
-            eventLoop.execute(() -> request(batch.take()));
+        LoopQueue<Read> queue = queues.get(eventLoop);
+        if (queue == null) {
+            queue =
+                    queues.computeIfAbsent(
+                            eventLoop,
+                            loop -> new LoopQueue<>(loop, reads -> request(loop, reads)));
         }
+        var _ = queue.add(new Read(listener, callback));
+        queue.flush();
     }
 
-    private void request(Reads reads) {
-        if (reads.listeners.isEmpty()) {
-            request(reads.callbacks);
-        } else {
-            PhaseListeners.attach(
-                    phase -> reads.listeners.forEach(listener -> listener.enter(phase)),
-                    () -> request(reads.callbacks));
-        }
-    }
-
-    private void request(List<Consumer<ReadOutcome>> reads) {
-        requester.accept(outcome -> {
-            pending.addAndGet(-reads.size());
-            for (Consumer<ReadOutcome> read : reads) {
-                try {
-                    read.accept(outcome);
-                } catch (RuntimeException | OutOfMemoryError fault) {
-                    // The other reads belong to other calls.
-                    var _ = CallContext.logFailure(fault);
-                }
+    private void request(Executor eventLoop, List<Read> reads) {
+        Consumer<ReadOutcome> handBack =
+                outcome -> {
+                    pending.addAndGet(-reads.size());
+                    enter(reads, Phase.QUEUE);
+                    eventLoop.execute(() -> complete(reads, outcome));
+                };
+        for (Read read : reads) {
+            if (read.listener != null) {
+                PhaseListeners.attach(
+                        phase -> enter(reads, phase), () -> requester.accept(handBack));
+                return;
             }
-        });
-    }
-
-    private static final class Reads {
-        final List<Consumer<ReadOutcome>> callbacks = new ArrayList<>();
-        final List<PhaseListener> listeners = new ArrayList<>();
-    }
-
-    /** The reads of one thread that have no request yet. */
-    private static final class Batch {
-        private Reads reads = new Reads();
-
-        /** Returns whether this is the first read since the last {@link #take}. */
-        synchronized boolean add(Consumer<ReadOutcome> read, @Nullable PhaseListener listener) {
-            if (listener != null) {
-                reads.listeners.add(listener);
-            }
-            reads.callbacks.add(read);
-            return reads.callbacks.size() == 1;
         }
+        requester.accept(handBack);
+    }
 
-        synchronized Reads take() {
-            Reads taken = reads;
-            reads = new Reads();
-            return taken;
+    private static void enter(List<Read> reads, Phase phase) {
+        for (Read read : reads) {
+            if (read.listener != null) {
+                read.listener.enter(phase);
+            }
+        }
+    }
+
+    private static void complete(List<Read> reads, ReadOutcome outcome) {
+        for (Read read : reads) {
+            try {
+                read.callback.accept(outcome);
+            } catch (RuntimeException | OutOfMemoryError fault) {
+                // The other reads belong to other calls.
+                var _ = CallContext.logFailure(fault);
+            }
         }
     }
 }

@@ -42,22 +42,25 @@ import io.jangada.server.etcd.state.StateCosts;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
  * Executes requests for the services: validates and authorizes them, proposes or reads, and sends
- * the response. A call starts on its connection's event loop, which must never block. Its result
- * arrives on the apply thread and is handed back to the event loop in one task; gRPC would switch
- * threads separately for the headers, the message and the trailers.
+ * the response. A call starts on its connection's event loop, which must never block. Its write or
+ * read reaches the node, and comes back to that loop, in a batch with others.
  */
 public final class RequestExecutor {
     /** The node's own limit on pending reads counts each batch once. */
     private static final int PENDING_READS_MAX = 1 << 16;
 
     private final Replica replica;
-    final ProposalQueue proposals;
+    final ProposalQueue<Proposal> proposals;
+    private final Map<Executor, WriteBatcher<Proposal>> writeBatchers = new ConcurrentHashMap<>();
     private final ReadIndexBatcher readBatcher;
     private final Limits limits;
     private final Guard guard;
@@ -81,11 +84,23 @@ public final class RequestExecutor {
         this.memory = memory;
         this.state = state;
         this.replica = replica;
-        this.proposals = new ProposalQueue(replica.readiness()::isOverloaded, System::nanoTime);
+        this.proposals =
+                new ProposalQueue<>(
+                        batch -> Proposal.attempt(replica, batch),
+                        replica.readiness()::isOverloaded,
+                        System::nanoTime);
         this.readBatcher = new ReadIndexBatcher(replica::readDirect, PENDING_READS_MAX);
         this.limits = limits;
         this.guard = guard;
         this.budget = budget;
+    }
+
+    WriteBatcher<Proposal> writeBatcherOf(CallContext call) {
+        WriteBatcher<Proposal> known = writeBatchers.get(call.eventLoop());
+        return known != null
+                ? known
+                : writeBatchers.computeIfAbsent(
+                        call.eventLoop(), loop -> new WriteBatcher<>(loop, proposals::submit));
     }
 
     public Replica replica() {
@@ -206,13 +221,15 @@ public final class RequestExecutor {
                 new Proposal(this, call, onError, admit, (_, result) -> onSuccess.accept(result));
         if (replica.isFull() && Replica.growsStore(command)) {
             reject(proposal, caller, Refusal.NO_SPACE);
-            return;
+        } else if (guard.isEnabled()) {
+            authorizeAndPropose(
+                    proposal,
+                    caller,
+                    next -> checkPermissions(proposal, caller, command, next),
+                    () -> submit(proposal, caller, command));
+        } else {
+            submit(proposal, caller, command);
         }
-        authorizeAndPropose(
-                proposal,
-                caller,
-                next -> checkPermissions(proposal, caller, command, next),
-                () -> submit(proposal, caller, command));
     }
 
     private void submit(Proposal proposal, Caller caller, Command command) {
@@ -358,13 +375,14 @@ public final class RequestExecutor {
     public void afterRead(CallContext call, Consumer<EtcdError> onError, Runnable onReady) {
         Consumer<ReadOutcome> resume =
                 outcome -> {
-                    if (outcome instanceof ReadOutcome.Refused(Reason reason)) {
-                        call.execute(() -> onError.accept(EtcdError.of(reason)));
-                    } else {
-                        call.execute(onReady);
-                    }
+                    call.enter(Phase.APPLY);
+                    call.runInContext(
+                            outcome instanceof ReadOutcome.Refused(Reason reason)
+                                    ? () -> onError.accept(EtcdError.of(reason))
+                                    : onReady);
                 };
-        call.submitToNode(() -> replica.read(resume));
+        call.enter(Phase.QUEUE);
+        readBatcher.read(call.eventLoop(), call.timer(), replica.measureRead(resume));
     }
 
     private static void runStep(StreamObserver<?> out, Runnable step) {
@@ -376,25 +394,15 @@ public final class RequestExecutor {
     }
 
     /**
-     * Runs {@code ready} once the store has every write that was acknowledged before this call. It
-     * may run on the Raft thread, so it must not block. A failure goes to {@code out} instead.
+     * Runs {@code ready} on the call's event loop once the store has every write that was
+     * acknowledged before this call. A failure goes to {@code out} instead.
      */
     public void awaitLinearizable(StreamObserver<?> out, Runnable ready) {
         if (isLearner()) {
             out.onError(EtcdError.NOT_FOR_LEARNERS.exception());
             return;
         }
-        CallContext call = CallContext.current();
-        Consumer<ReadOutcome> resume =
-                outcome -> {
-                    switch (outcome) {
-                        case ReadOutcome.Ready _ -> ready.run();
-                        case ReadOutcome.Refused(Reason reason) ->
-                                call.execute(() -> out.onError(EtcdError.of(reason).exception()));
-                    }
-                };
-        call.enter(Phase.QUEUE);
-        readBatcher.read(call.eventLoop(), call.timer(), replica.measureRead(resume));
+        afterRead(CallContext.current(), error -> out.onError(error.exception()), ready);
     }
 
     /**

@@ -21,8 +21,8 @@ import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
-import io.jangada.node.SessionOutcome;
-import io.jangada.node.session.RequestId;
+import io.jangada.node.internal.queue.PendingProposal;
+import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
@@ -30,6 +30,7 @@ import io.jangada.raft.Status;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -47,6 +48,7 @@ public final class Replica implements TimerHost {
     /** The cluster version from which the node splits large commands. */
     public static final int SPLIT_COMMANDS_VERSION = 2;
 
+    private final NodeAccess nodeAccess = NodeAccess.get();
     private final Node<Result> node;
     private final Supplier<ActiveStore> store;
     private final MemberView memberView;
@@ -139,20 +141,12 @@ public final class Replica implements TimerHost {
         }
     }
 
-    /** See {@link Node#propose(RequestId, Bytes, Bytes)}. */
-    public void proposeInSession(
-            RequestId id,
-            Bytes command,
-            Bytes identity,
-            Consumer<SessionOutcome<Result>> callback) {
-        if (isTooLarge(command)) {
-            callback.accept(new SessionOutcome.Failed<>(Reason.TOO_LARGE));
-        } else {
-            CompletableFuture<?> _ = node.propose(id, command, identity).thenAccept(callback);
-        }
+    /** Proposes a batch, none of whose commands may be {@linkplain #isTooLarge too large}. */
+    public void submit(List<PendingProposal<Result>> batch) {
+        nodeAccess.submit(node, batch);
     }
 
-    private boolean isTooLarge(Bytes command) {
+    public boolean isTooLarge(Bytes command) {
         return command.size() > settings.commandBytesMax()
                 || (command.size() > UNSPLIT_COMMAND_BYTES_MAX && isRequestLimitHeld());
     }

@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 final class ReadIndexBatcherTest {
@@ -19,12 +20,13 @@ final class ReadIndexBatcherTest {
     private static final ReadOutcome SECOND = new ReadOutcome.Ready(8);
 
     private final Queue<Runnable> eventLoop = new ArrayDeque<>();
+    private final Executor executor = eventLoop::add;
     private final List<Consumer<ReadOutcome>> requests = new ArrayList<>();
     private final ReadIndexBatcher batcher = new ReadIndexBatcher(requests::add, PENDING_MAX);
 
     private List<ReadOutcome> read() {
         List<ReadOutcome> outcomes = new ArrayList<>();
-        batcher.read(eventLoop::add, outcomes::add);
+        batcher.read(executor, null, outcomes::add);
         return outcomes;
     }
 
@@ -35,13 +37,15 @@ final class ReadIndexBatcherTest {
     }
 
     @Test
-    void readsOfOnePassShareOneRequest() {
+    void readsOfOnePassShareOneRequestAndReturnInOneTask() {
         List<ReadOutcome> a = read();
         List<ReadOutcome> b = read();
         runEventLoop();
         assertThat(requests).hasSize(1);
 
         requests.getFirst().accept(FIRST);
+        assertThat(eventLoop).hasSize(1);
+        runEventLoop();
 
         assertThat(a).containsExactly(FIRST);
         assertThat(b).containsExactly(FIRST);
@@ -54,20 +58,21 @@ final class ReadIndexBatcherTest {
         List<ReadOutcome> late = read();
 
         requests.getFirst().accept(FIRST);
+        runEventLoop();
         assertThat(early).containsExactly(FIRST);
         assertThat(late).isEmpty();
 
-        runEventLoop();
         requests.get(1).accept(SECOND);
+        runEventLoop();
         assertThat(late).containsExactly(SECOND);
     }
 
     @Test
-    void busyEventLoopDoesNotDelayTheReadsOfAnother() throws InterruptedException {
+    void busyEventLoopDoesNotDelayTheReadsOfAnother() {
         List<ReadOutcome> onBusyLoop = read();
         List<ReadOutcome> onOtherLoop = new ArrayList<>();
 
-        Thread.ofPlatform().start(() -> batcher.read(Runnable::run, onOtherLoop::add)).join();
+        batcher.read(Runnable::run, null, onOtherLoop::add);
 
         assertThat(requests).hasSize(1);
         requests.getFirst().accept(FIRST);
@@ -82,18 +87,23 @@ final class ReadIndexBatcherTest {
         }
         runEventLoop();
 
-        assertThat(read()).containsExactly(new ReadOutcome.Refused(Reason.BUSY));
+        List<ReadOutcome> excess = read();
+        runEventLoop();
+        assertThat(excess).containsExactly(new ReadOutcome.Refused(Reason.BUSY));
 
         requests.getFirst().accept(new ReadOutcome.Refused(Reason.TIMED_OUT));
         for (int i = 0; i < PENDING_MAX; i++) {
-            assertThat(read()).isEmpty();
+            List<ReadOutcome> admitted = read();
+            runEventLoop();
+            assertThat(admitted).isEmpty();
         }
     }
 
     @Test
     void callbackThatThrowsDoesNotAffectTheRestOfItsBatch() {
         batcher.read(
-                eventLoop::add,
+                executor,
+                null,
                 _ -> {
                     throw new IllegalStateException("a fault in one call");
                 });
@@ -101,6 +111,7 @@ final class ReadIndexBatcherTest {
         runEventLoop();
 
         requests.getFirst().accept(FIRST);
+        runEventLoop();
 
         assertThat(other).containsExactly(FIRST);
     }

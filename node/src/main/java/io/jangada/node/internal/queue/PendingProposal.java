@@ -1,0 +1,108 @@
+package io.jangada.node.internal.queue;
+
+import io.jangada.node.Reason;
+import io.jangada.node.internal.session.ProposalReply;
+import io.jangada.node.internal.timing.Phase;
+import io.jangada.node.internal.timing.PhaseListener;
+import io.jangada.node.internal.timing.ProposalPhases;
+import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+
+/**
+ * One proposal, from its submission to its reply. It can be submitted only once. The lock of {@link
+ * PendingProposals} guards {@code sequence} and {@code done}; the driver owns the other mutable
+ * fields after the submission.
+ */
+public final class PendingProposal<R> {
+    private static final VarHandle COMPLETION;
+
+    static {
+        try {
+            COMPLETION =
+                    MethodHandles.lookup()
+                            .findVarHandle(
+                                    PendingProposal.class, "completion", ProposalCompletion.class);
+        } catch (ReflectiveOperationException impossible) {
+            throw new LinkageError(impossible.getMessage(), impossible);
+        }
+    }
+
+    public final Bytes command;
+
+    /** The size of the command without a session's header. */
+    public final int applicationBytes;
+
+    /** True if the command is an encoded session command. */
+    public final boolean inSession;
+
+    final @Nullable ProposalPhases phases;
+
+    public long deadline;
+
+    /** True if the command is split over several log entries. */
+    public boolean fragmented;
+
+    public long sequence;
+
+    /** True if the proposal was sent to the current leader. */
+    public boolean sentToLeader;
+
+    /** True if the proposal was ever sent to a leader, so that it may still be applied. */
+    public boolean everSent;
+
+    public boolean expired;
+    boolean done;
+
+    /** Null once it is claimed, so that a completed proposal holds nothing of its caller. */
+    @SuppressWarnings("UnusedVariable") // It is read through its handle.
+    private @Nullable ProposalCompletion<R> completion;
+
+    /**
+     * @param listener follows the proposal through its phases
+     */
+    public PendingProposal(
+            Bytes command,
+            int applicationBytes,
+            boolean inSession,
+            @Nullable PhaseListener listener,
+            ProposalCompletion<R> completion) {
+        this.command = command;
+        this.applicationBytes = applicationBytes;
+        this.inSession = inSession;
+        this.phases = listener == null ? null : new ProposalPhases(listener);
+        this.completion = completion;
+    }
+
+    /** Driver thread. */
+    public void enter(Phase phase) {
+        if (phases != null) {
+            phases.enter(sequence, phase);
+        }
+    }
+
+    /**
+     * Takes the duty to answer the caller, or returns null if another thread has: the applier, the
+     * driver and the watchdog may all try.
+     */
+    @SuppressWarnings("unchecked")
+    public @Nullable ProposalCompletion<R> claimCompletion() {
+        return (ProposalCompletion<R>) COMPLETION.getAndSet(this, (ProposalCompletion<R>) null);
+    }
+
+    /** Answers the caller at once, unless it already has an answer. */
+    public void answer(ProposalReply<R> reply) {
+        ProposalCompletion<R> caller = claimCompletion();
+        if (caller != null) {
+            var unused = caller.complete(reply);
+            caller.flush();
+        }
+    }
+
+    public void fail(Reason why) {
+        answer(ProposalReply.failed(why));
+    }
+}
