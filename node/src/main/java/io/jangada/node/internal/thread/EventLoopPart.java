@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
  * Gives one part its turns as tasks of an event loop, which any number of parts may share.
  *
  * <p>A Netty loop polls its sockets only when its task queue is empty or a long quantum is over,
- * but always before a newly scheduled task. A part that stays busy therefore continues through the
- * timer, so that a stream of requests cannot keep the loop from reading a heartbeat.
+ * but always before a newly scheduled task. A part that stays busy therefore continues in a
+ * scheduled task, so that a stream of requests cannot keep the loop from reading a heartbeat.
  */
 public final class EventLoopPart implements PlacedPart {
     /** The most tasks in a row that the signal may queue. Each has at most two turns. */
@@ -33,6 +33,7 @@ public final class EventLoopPart implements PlacedPart {
     private final Runnable wake = this::wake;
     private final Runnable runTurns = this::runTurns;
     private final Runnable onTimer = this::onTimer;
+    private final Runnable onPolled = this::onPolled;
 
     private volatile boolean stopped;
     private volatile @Nullable Throwable failure;
@@ -44,6 +45,7 @@ public final class EventLoopPart implements PlacedPart {
     private @Nullable Future<?> timer;
     private long timerDueNanos;
     private int wakesSincePoll;
+    private boolean awaitsPoll;
 
     EventLoopPart(Spec spec, ScheduledExecutorService loop) {
         this.spec = spec;
@@ -78,6 +80,12 @@ public final class EventLoopPart implements PlacedPart {
         runTurns();
     }
 
+    private void onPolled() {
+        awaitsPoll = false;
+        wakesSincePoll = 0;
+        runTurns();
+    }
+
     private synchronized void runTurns() {
         if (stopped || failure != null) {
             return;
@@ -89,8 +97,14 @@ public final class EventLoopPart implements PlacedPart {
             if (busy && !stopped) {
                 busy = part.turn();
             }
-            boolean waits = !busy && wakesSincePoll++ < WAKES_PER_POLL_MAX && signal.arm(wake);
-            setTimer(waits ? part.patience(spec.idleNanosMax()) : 0);
+            if (!busy && wakesSincePoll++ < WAKES_PER_POLL_MAX && signal.arm(wake)) {
+                setTimer(part.patience(spec.idleNanosMax()));
+            } else if (!awaitsPoll) {
+                // The part's own timer stays, because moving it there and back costs more than a
+                // turn.
+                var unused = loop.schedule(onPolled, 0, TimeUnit.NANOSECONDS);
+                awaitsPoll = true;
+            }
         } catch (RuntimeException | Error thrown) {
             failure = thrown; // There may be no memory for a report now.
             spec.failureSignal().run();
