@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /**
  * Checks the storage format versions and type numbers in {@code node/FORMATS.md} against the
@@ -29,7 +30,7 @@ final class StorageDesignPageTest {
     void documentedMagicsKindsAndVersionsMatchEncoding() throws IOException {
         ByteBuffer logRecord = ByteBuffer.allocate(WalRecordHeader.recordBytes(0));
         WalRecordHeader header = new WalRecordHeader(0, WalRecordType.COMMAND, 0, 1, 1, 0, 0, 0, 0);
-        header.write(logRecord, Bytes.EMPTY, new StorageId(1, 1, 0), 1);
+        header.write(logRecord, Bytes.EMPTY, new StorageId(1, 1, 0), 1, new CRC32C());
         ByteBuffer manifest =
                 ByteBuffer.wrap(
                         ManifestCodec.encode(

@@ -63,13 +63,22 @@ public final class FileLayout {
 
     /** CRC32C of {@code length} bytes at {@code at}. */
     public static int crc(ByteBuffer bytes, int at, int length) {
-        CRC32C crc = new CRC32C();
+        return crc(new CRC32C(), bytes.hasArray() ? bytes : bytes.duplicate(), at, length);
+    }
+
+    /**
+     * The same without allocating, for a buffer that no other thread uses. It resets {@code crc}.
+     */
+    public static int crc(CRC32C crc, ByteBuffer bytes, int at, int length) {
+        int limit = bytes.limit();
+        Objects.checkFromIndexSize(at, length, limit);
+        crc.reset();
         if (bytes.hasArray()) {
-            // Recovery comes here three times for each record, before the JVM can elide a slice.
-            Objects.checkFromIndexSize(at, length, bytes.limit());
             crc.update(bytes.array(), bytes.arrayOffset() + at, length);
         } else {
-            crc.update(bytes.slice(at, length));
+            int position = bytes.position();
+            crc.update(bytes.limit(at + length).position(at));
+            bytes.limit(limit).position(position);
         }
         return (int) crc.getValue();
     }

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.zip.CRC32C;
 
 /**
  * The intact copies of entries whose records are damaged. They are kept in files beside the
@@ -241,7 +242,7 @@ public final class RepairFiles {
             WalRecordType type = WalRecordType.of(payload.kind());
             WalRecordHeader header =
                     new WalRecordHeader(offset, type, 0, index, copy.term, 0, 0, payload.size(), 0);
-            header.write(records.position(offset), payload.bytes(), storageId, SALT);
+            header.write(records.position(offset), payload.bytes(), storageId, SALT, new CRC32C());
             copy.offset = offset;
             offset = header.end();
         }

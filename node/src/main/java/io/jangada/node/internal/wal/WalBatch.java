@@ -8,6 +8,7 @@ import io.jangada.raft.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /**
  * Encodes consecutive log records and their identifiers for one disk write. The buffers are reused,
@@ -24,6 +25,7 @@ public final class WalBatch {
 
     private final StorageId storageId;
     private final int bytesMax;
+    private final CRC32C checksum = new CRC32C();
     private ByteBuffer records = ByteBuffer.allocate(0);
     private ByteBuffer identifiers = ByteBuffer.allocate(0);
     private WalSegment segment = new WalSegment(0, 0, 0);
@@ -81,7 +83,7 @@ public final class WalBatch {
         WalRecordHeader header =
                 new WalRecordHeader(
                         offset, type, count, index, term, durableOrdinal, chain, payload.size(), 0);
-        chain = header.write(records, payload, storageId, segment.number);
+        chain = header.write(records, payload, storageId, segment.number, checksum);
         padWithZeros(records, at + total);
         addIdentifier(header);
         headers.add(header);
@@ -113,7 +115,8 @@ public final class WalBatch {
             identifiers = grow(identifiers, Math.max(FileLayout.SECTOR, 2 * at));
         }
         int slot = segment.identifiersAt + at;
-        WalRecordIdentifier.write(identifiers, at, slot, header, storageId, segment.number);
+        WalRecordIdentifier.write(
+                identifiers, at, slot, header, storageId, segment.number, checksum);
         identifiers.position(at + WalRecordIdentifier.BYTES);
     }
 

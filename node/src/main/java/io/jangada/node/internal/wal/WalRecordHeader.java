@@ -8,6 +8,7 @@ import io.jangada.raft.Bytes;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
 
 /**
  * The 64-byte header that precedes the payload of each log record.
@@ -58,7 +59,12 @@ public record WalRecordHeader(
      * Appends the record to {@code target}, without padding, and returns its chained checksum.
      * Ignores {@link #crc}.
      */
-    public int write(ByteBuffer target, Bytes payload, StorageId storageId, long segmentNumber) {
+    public int write(
+            ByteBuffer target,
+            Bytes payload,
+            StorageId storageId,
+            long segmentNumber,
+            CRC32C checksum) {
         int at = target.position();
         target.putInt(at, MAGIC);
         target.put(at + 4, (byte) FileLayout.VERSION);
@@ -72,10 +78,15 @@ public record WalRecordHeader(
         target.putInt(at + 48, storageId.group());
         target.putInt(at + 52, previousChain);
         target.putInt(at + 56, length);
-        int headerCrc = saltedCrc(target, at, offset, storageId, segmentNumber);
+        int headerCrc =
+                salt(
+                        FileLayout.crc(checksum, target, at, CHECKSUM_OFFSET),
+                        offset,
+                        storageId,
+                        segmentNumber);
         target.putInt(at + CHECKSUM_OFFSET, headerCrc);
         payload.writeTo(target.position(at + BYTES));
-        int payloadCrc = FileLayout.crc(target, at + BYTES, length);
+        int payloadCrc = FileLayout.crc(checksum, target, at + BYTES, length);
         target.putInt(payloadCrc);
         return FileLayout.chain(headerCrc, payloadCrc);
     }
@@ -115,7 +126,12 @@ public record WalRecordHeader(
         WalRecordType type = WalRecordType.of(source.get(at + 5));
         int length = source.getInt(at + 56);
         int crc = source.getInt(at + CHECKSUM_OFFSET);
-        if (crc != saltedCrc(source, at, offset, storageId, segmentNumber)
+        if (crc
+                        != salt(
+                                FileLayout.crc(source, at, CHECKSUM_OFFSET),
+                                offset,
+                                storageId,
+                                segmentNumber)
                 || source.get(at + 4) != FileLayout.VERSION
                 || type == null
                 || source.getLong(at + 8) != storageId.clusterId()
@@ -137,9 +153,7 @@ public record WalRecordHeader(
                 crc);
     }
 
-    private static int saltedCrc(
-            ByteBuffer bytes, int at, int offset, StorageId storageId, long segmentNumber) {
-        int crc = FileLayout.crc(bytes, at, CHECKSUM_OFFSET);
+    private static int salt(int crc, int offset, StorageId storageId, long segmentNumber) {
         return FileLayout.saltedCrc(crc, storageId.incarnation(), segmentNumber, offset);
     }
 }

@@ -6,6 +6,7 @@ import io.jangada.node.internal.disk.StorageId;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
 
 /**
  * A 32-byte copy of a log record's metadata, stored far from the record, so that recovery can tell
@@ -27,13 +28,14 @@ public record WalRecordIdentifier(
             int slot,
             WalRecordHeader header,
             StorageId storageId,
-            long segmentNumber) {
+            long segmentNumber,
+            CRC32C checksum) {
         target.putLong(at, header.index());
         target.putLong(at + 8, header.term());
         target.putInt(at + 16, header.offset());
         target.putInt(at + 20, (int) header.ordinal());
         target.putInt(at + 24, header.type().code() << 24 | header.length());
-        int crc = FileLayout.crc(target, at, CHECKSUM_OFFSET);
+        int crc = FileLayout.crc(checksum, target, at, CHECKSUM_OFFSET);
         target.putInt(
                 at + CHECKSUM_OFFSET,
                 FileLayout.saltedCrc(crc, storageId.incarnation(), segmentNumber, slot));
