@@ -179,7 +179,7 @@ public final class Replay {
                     + " outputs, but the recording has "
                     + step.outputs();
         }
-        return step.hash() == OutputHash.of(outputs)
+        return step.hash() == new OutputHash().of(outputs)
                 ? null
                 : "the replayed outputs differ from the recorded outputs";
     }

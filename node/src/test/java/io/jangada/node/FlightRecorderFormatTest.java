@@ -90,7 +90,7 @@ class FlightRecorderFormatTest {
         ParsedTable step = parse("Step payload", nextPayload(file));
         step.assertDocumentedConstant("kind");
         assertThat(step.number("output count")).isPositive().isEqualTo(outputs.size());
-        assertThat(step.number("output hash")).isEqualTo(OutputHash.of(outputs));
+        assertThat(step.number("output hash")).isEqualTo(new OutputHash().of(outputs));
         assertThat(step.number("draw count")).isPositive().isEqualTo(draws.size());
         ByteBuffer rest = step.bytes("draws and input").buffer();
         for (long draw : draws) {

@@ -2,7 +2,10 @@ package io.jangada.raft;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -14,11 +17,14 @@ public final class Bytes implements Comparable<Bytes> {
     /** The byte string of length 0. */
     public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);
 
+    private static final VarHandle LONGS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private final byte[] array;
     private final int offset;
     private final int size;
 
-    private Bytes(byte[] array, int offset, int size) {
+    Bytes(byte[] array, int offset, int size) {
         this.array = array;
         this.offset = offset;
         this.size = size;
@@ -68,6 +74,16 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /**
+     * Returns the eight bytes from {@code index} on as a big-endian number.
+     *
+     * @throws IllegalStateException if they are out of bounds
+     */
+    public long longAt(int index) {
+        Check.index(index + Long.BYTES - 1, size);
+        return (long) LONGS.get(array, offset + Check.index(index, size));
+    }
+
+    /**
      * Returns the bytes from {@code from} (inclusive) to {@code to} (exclusive), without copying.
      *
      * @throws IllegalStateException if the range is out of bounds
@@ -89,7 +105,8 @@ public final class Bytes implements Comparable<Bytes> {
 
     /** Returns a read-only, big-endian view with position 0 and limit {@link #size()}. */
     public ByteBuffer buffer() {
-        return ByteBuffer.wrap(array, offset, size).slice().asReadOnlyBuffer();
+        ByteBuffer view = ByteBuffer.wrap(array, offset, size).asReadOnlyBuffer();
+        return size == array.length ? view : view.slice();
     }
 
     /** Returns a copy of the bytes in a new array. */
@@ -116,6 +133,10 @@ public final class Bytes implements Comparable<Bytes> {
 
     @Override
     public int hashCode() {
+        return hash(array, offset, size);
+    }
+
+    static int hash(byte[] array, int offset, int size) {
         int hash = 1;
         for (int i = offset; i < offset + size; i++) {
             hash = 31 * hash + array[i];

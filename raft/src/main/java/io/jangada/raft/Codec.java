@@ -195,7 +195,7 @@ public final class Codec {
         };
     }
 
-    private static void write(CodecWriter to, Input input) {
+    static void write(CodecWriter to, Input input) {
         switch (input) {
             case Input.Tick(long now) -> to.writeKind(1).writeFixed64(now);
             case Input.ElectionElapsed() -> to.writeKind(2);

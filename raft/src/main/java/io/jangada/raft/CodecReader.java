@@ -3,6 +3,7 @@ package io.jangada.raft;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -131,6 +132,9 @@ final class CodecReader {
     }
 
     private Sizes readSizes(int count) throws Malformed {
+        if (count == 0) {
+            return Sizes.NONE;
+        }
         int[] sizes = new int[count];
         for (int i = 0; i < count; i++) {
             sizes[i] = readSize();
@@ -141,7 +145,7 @@ final class CodecReader {
     Entries readEntries() throws Malformed {
         long first = readNonNegative();
         require(first >= 1, "the first index of the entries must be at least 1");
-        long[] terms = new long[0];
+        long[] terms = Entries.NO_TERMS;
         int count = 0;
         long lastTerm = -1;
         for (int run = readCount(0); run != 0; run = readCount(count)) {
@@ -162,8 +166,11 @@ final class CodecReader {
 
     /** Reads configurations whose indexes must ascend within {@code [first, last]}. */
     SortedMap<Long, Members> readConfigurations(long first, long last) throws Malformed {
-        TreeMap<Long, Members> configurations = new TreeMap<>();
         int count = readCount();
+        if (count == 0) {
+            return Collections.emptySortedMap();
+        }
+        TreeMap<Long, Members> configurations = new TreeMap<>();
         long before = first - 1;
         for (int i = 0; i < count; i++) {
             long index = readNonNegative();

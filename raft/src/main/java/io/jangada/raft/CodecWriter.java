@@ -2,6 +2,7 @@ package io.jangada.raft;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.SortedMap;
@@ -14,7 +15,12 @@ import java.util.function.Consumer;
  * Server ids and clock readings take eight bytes, big-endian.
  */
 final class CodecWriter {
-    private byte[] array = new byte[64];
+    private static final int INITIAL_BYTES = 48;
+
+    /** A writer that is reused keeps its array up to this size. */
+    private static final int KEPT_BYTES_MAX = 1024;
+
+    private byte[] array = new byte[INITIAL_BYTES];
     private int size;
 
     CodecWriter() {
@@ -25,13 +31,36 @@ final class CodecWriter {
         writeByte(version);
     }
 
-    /** Writes the kind byte of a record, followed by its leading fields as varints. */
-    CodecWriter writeKind(int kind, long... fields) {
-        writeByte(kind);
-        for (long field : fields) {
-            writeVarint(field);
+    /** Discards what was written. Not allowed after {@link #toBytes}. */
+    CodecWriter restart() {
+        if (array.length > KEPT_BYTES_MAX) {
+            array = new byte[INITIAL_BYTES];
         }
+        size = 0;
+        writeByte(Codec.VERSION);
         return this;
+    }
+
+    /** Writes the kind byte of a record. The overloads add its leading fields as varints. */
+    CodecWriter writeKind(int kind) {
+        writeByte(kind);
+        return this;
+    }
+
+    CodecWriter writeKind(int kind, long first) {
+        return writeKind(kind).writeVarint(first);
+    }
+
+    CodecWriter writeKind(int kind, long first, long second) {
+        return writeKind(kind, first).writeVarint(second);
+    }
+
+    CodecWriter writeKind(int kind, long first, long second, long third) {
+        return writeKind(kind, first, second).writeVarint(third);
+    }
+
+    CodecWriter writeKind(int kind, long first, long second, long third, long fourth) {
+        return writeKind(kind, first, second, third).writeVarint(fourth);
     }
 
     void writeByte(int value) {
@@ -106,6 +135,9 @@ final class CodecWriter {
 
     void writeConfigurations(SortedMap<Long, Members> configurations) {
         writeVarint(configurations.size());
+        if (configurations.isEmpty()) {
+            return;
+        }
         configurations.forEach((index, members) -> {
             writeVarint(index);
             writeMembers(members);
@@ -142,7 +174,19 @@ final class CodecWriter {
 
     /** Returns the result without copying. Nothing may be written afterwards. */
     Bytes toBytes() {
-        return Bytes.owned(array).slice(0, size);
+        return new Bytes(array, 0, size);
+    }
+
+    int size() {
+        return size;
+    }
+
+    void writeTo(ByteBuffer target) {
+        target.put(array, 0, size);
+    }
+
+    int contentHash() {
+        return Bytes.hash(array, 0, size);
     }
 
     private void ensureCapacity(int more) {

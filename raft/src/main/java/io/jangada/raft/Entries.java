@@ -18,6 +18,8 @@ import java.util.TreeMap;
  * range; the factory methods throw {@link IllegalStateException} otherwise.
  */
 public final class Entries {
+    static final long[] NO_TERMS = {};
+
     private final long first;
     private final long[] terms;
     private final Sizes sizes;
@@ -42,7 +44,10 @@ public final class Entries {
         this.first = first;
         this.terms = terms;
         this.sizes = sizes;
-        this.configurations = Collections.unmodifiableSortedMap(configurations);
+        this.configurations =
+                configurations.isEmpty()
+                        ? Collections.emptySortedMap()
+                        : Collections.unmodifiableSortedMap(configurations);
         Check.that(
                 configurations.isEmpty()
                         || (configurations.firstKey() >= first
@@ -52,7 +57,7 @@ public final class Entries {
 
     /** Returns an empty range positioned at index {@code first}. */
     public static Entries none(long first) {
-        return owned(first, new long[0], Sizes.NONE);
+        return owned(first, NO_TERMS, Sizes.NONE);
     }
 
     /** Returns entries that start at index {@code first}, with a copy of {@code terms}. */

@@ -264,8 +264,7 @@ final class RaftLog {
         boolean truncates = entries.first() <= lastIndex;
         if (truncates && isPartialRepair(entries)) {
             invalidateWritesAfter(entries.first() - 1);
-            sizes.put(entries);
-            configurations.putAll(entries.configurations());
+            putMetadata(entries);
             suspectFrom = entries.last() + 1;
         } else {
             if (truncates) {
@@ -302,8 +301,7 @@ final class RaftLog {
         Check.that(
                 entries.term(entries.first()) >= lastTerm(),
                 "appended entries must not have a lower term than the last log entry");
-        sizes.put(entries);
-        configurations.putAll(entries.configurations());
+        putMetadata(entries);
         long index = entries.first();
         for (; index <= entries.last(); index++) {
             if (runCount == 0 || entries.term(index) != runTerms[runCount - 1]) {
@@ -311,6 +309,13 @@ final class RaftLog {
             }
         }
         lastIndex = index - 1;
+    }
+
+    private void putMetadata(Entries entries) {
+        sizes.put(entries);
+        if (!entries.configurations().isEmpty()) {
+            configurations.putAll(entries.configurations());
+        }
     }
 
     private void startRun(long first, long term) {

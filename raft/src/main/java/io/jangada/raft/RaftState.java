@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The mutable state of one Raft server, and the operations that keep it consistent. The rule
@@ -99,6 +100,9 @@ final class RaftState {
 
     /** The role, term and leader that were last reported to the driver. */
     private Output.Changed reportedRole;
+
+    /** The last result of {@link #status}. It is not part of the state. */
+    private @Nullable Status lastStatus;
 
     /** The outputs of the current step; empty between steps. */
     private List<Output> outputs = new ArrayList<>();
@@ -378,10 +382,9 @@ final class RaftState {
      */
     List<Output> finishStep() {
         saveHardStateIfChanged();
-        Output.Changed now = currentRole();
-        if (!now.equals(reportedRole)) {
-            reportedRole = now;
-            emit(now);
+        if (!hasRole(reportedRole.role(), reportedRole.term(), reportedRole.leader())) {
+            reportedRole = currentRole();
+            emit(reportedRole);
         }
         Check.that(
                 lastApplied <= commitIndex && commitIndex <= log.lastTrustedIndex(),
@@ -391,6 +394,9 @@ final class RaftState {
                 log.baseIndex() <= snapshot.lastIncludedIndex()
                         && (snapshot.lastIncludedIndex() <= commitIndex || log.isPrefixLost()),
                 "the snapshot must cover all compacted entries and only committed ones");
+        if (outputs.isEmpty()) {
+            return new ArrayList<>();
+        }
         List<Output> taken = outputs;
         outputs = new ArrayList<>(4);
         return taken;
@@ -400,7 +406,33 @@ final class RaftState {
         return new Output.Changed(role.role(), currentTerm(), role.leader());
     }
 
+    private boolean hasRole(Standing standing, long term, @Nullable ServerId leader) {
+        return role.role() == standing
+                && currentTerm() == term
+                && Objects.equals(role.leader(), leader);
+    }
+
+    /** A driver asks many times between two changes, and then gets the same object. */
     Status status() {
+        Status last = lastStatus;
+        if (last == null || !isCurrent(last)) {
+            last = newStatus();
+            lastStatus = last;
+        }
+        return last;
+    }
+
+    private boolean isCurrent(Status status) {
+        return status.lastApplied() == lastApplied
+                && status.commitIndex() == commitIndex
+                && status.durableIndex() == log.durableIndex()
+                && status.lastLogIndex() == log.lastIndex()
+                && status.snapshotIndex() == snapshot.lastIncludedIndex()
+                && status.firstLogIndex() == log.baseIndex() + 1
+                && hasRole(status.role(), status.currentTerm(), status.leader());
+    }
+
+    private Status newStatus() {
         return new Status(
                 self,
                 role.role(),

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -122,6 +123,28 @@ final class CodecTest {
             byte[] longer = java.util.Arrays.copyOf(bytes.toArray(), bytes.size() + 1);
             assertThatThrownBy(() -> decode(Bytes.owned(longer))).isInstanceOf(Malformed.class);
         }
+    }
+
+    @Test
+    void reusedBufferHoldsTheSameBytes() {
+        CodecBuffer buffer = new CodecBuffer();
+        for (Message message : MESSAGES) {
+            buffer.encode(message);
+            ByteBuffer copy = ByteBuffer.allocate(buffer.size());
+            buffer.writeTo(copy);
+
+            assertThat(Bytes.copyOf(copy.flip())).isEqualTo(Codec.encode(message));
+            assertThat(buffer.contentHash()).isEqualTo(Codec.encode(message).hashCode());
+        }
+    }
+
+    @Test
+    void readsALongOnlyWithinItsSlice() {
+        Bytes slice = Bytes.owned(new byte[] {9, 0, 0, 0, 0, 0, 0, 1, 2, 9}).slice(1, 9);
+
+        assertThat(slice.longAt(0)).isEqualTo(0x102);
+        assertThatThrownBy(() -> slice.longAt(1)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> slice.longAt(-1)).isInstanceOf(IllegalStateException.class);
     }
 
     /** Whatever decodes must encode to the same bytes, because each value has only one encoding. */

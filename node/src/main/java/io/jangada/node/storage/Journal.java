@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -222,7 +223,7 @@ public final class Journal implements AutoCloseable {
         if (needsTruncation) {
             opened.repairs().truncateFrom(entries.first() + repaired);
         }
-        appender.append(write, entries, List.copyOf(payloads), needsTruncation ? repaired : -1);
+        appender.append(write, entries, new ArrayList<>(payloads), needsTruncation ? repaired : -1);
         last = truncates && !needsTruncation ? Math.max(last, entries.last()) : entries.last();
         suspects.onAppended(entries, repaired);
     }

@@ -2,6 +2,7 @@ package io.jangada.node.internal.apply;
 
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
+import io.jangada.node.internal.wire.Payloads;
 import io.jangada.node.storage.Payload;
 
 import org.jspecify.annotations.Nullable;
@@ -40,9 +41,7 @@ final class ApplyQueue {
     // The driver calls the following methods.
 
     void addEntries(EntryBatch batch) {
-        for (Payload payload : batch.payloads()) {
-            queuedBytes += payload.size();
-        }
+        queuedBytes += Payloads.totalBytes(batch.payloads());
         add(batch);
     }
 
@@ -58,8 +57,10 @@ final class ApplyQueue {
 
     /** Makes the work that was added so far visible to the methods below. */
     synchronized void admit() {
-        admitted.addAll(incoming);
-        incoming.clear();
+        if (!incoming.isEmpty()) {
+            admitted.addAll(incoming);
+            incoming.clear();
+        }
     }
 
     boolean isEmpty() {

@@ -5,6 +5,7 @@ import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.protocol.DamagedEntries;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.FetchedToApply;
+import io.jangada.node.internal.wire.Payloads;
 import io.jangada.node.storage.Journal;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Check;
@@ -227,11 +228,7 @@ public final class CommitDispatcher<R> {
                 first == dispatchedIndex + 1,
                 "entries were passed to the applier out of order or twice");
         dispatchedIndex += payloads.size();
-        long bytes = 0;
-        for (Payload payload : payloads) {
-            bytes += payload.size();
-        }
-        addUnapplied(bytes);
+        addUnapplied(Payloads.totalBytes(payloads));
         applier.apply(first, payloads, termAt);
     }
 

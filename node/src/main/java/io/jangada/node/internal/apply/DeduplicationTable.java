@@ -5,6 +5,8 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
@@ -45,18 +47,15 @@ public final class DeduplicationTable {
     private final TreeMap<Boot, BootState> bootStates = new TreeMap<>(Boot.ORDER);
     private long nextOrdinal;
 
+    /** The row of the last command, because each batch in the log comes from one boot. */
+    private Map.@Nullable Entry<Boot, BootState> lastUsed;
+
     /**
      * Records a command and returns whether to apply it: false if it is a duplicate or out of
      * order.
      */
     boolean admit(ProposalId id) {
-        Boot boot = new Boot(id.member(), id.boot());
-        BootState known = bootStates.get(boot);
-        if (known == null) {
-            known = new BootState(nextOrdinal++);
-            bootStates.put(boot, known);
-            evictOldestBoot(id.member());
-        }
+        BootState known = stateOf(id);
         if (id.sequence() <= known.sequence) {
             return false;
         }
@@ -64,10 +63,29 @@ public final class DeduplicationTable {
         return true;
     }
 
+    private BootState stateOf(ProposalId id) {
+        Map.Entry<Boot, BootState> last = lastUsed;
+        if (last != null
+                && last.getKey().boot == id.boot()
+                && last.getKey().member.equals(id.member())) {
+            return last.getValue();
+        }
+        Boot boot = new Boot(id.member(), id.boot());
+        BootState known = bootStates.get(boot);
+        if (known == null) {
+            known = new BootState(nextOrdinal++);
+            bootStates.put(boot, known);
+            evictOldestBoot(id.member());
+        }
+        lastUsed = Map.entry(boot, known);
+        return known;
+    }
+
     /**
      * Called at each configuration entry, to trim the boots of members that it does not contain.
      */
     void onConfiguration(Members configuration) {
+        lastUsed = null;
         SortedSet<ServerId> all = configuration.all();
         List<Boot> removedBoots =
                 bootStates.keySet().stream().filter(boot -> !all.contains(boot.member)).toList();

@@ -92,6 +92,10 @@ public final class DurableMachineAdapter<R> implements StateMachine<R>, MachineA
 
     @Override
     public LongUnaryOperator copyTerms(long first, int count, LongUnaryOperator termAt) {
+        long firstTerm = termAt.applyAsLong(first);
+        if (firstTerm == termAt.applyAsLong(first + count - 1)) {
+            return entryIndex -> firstTerm; // Terms never decrease along the log.
+        }
         long[] terms = new long[count];
         Arrays.setAll(terms, offset -> termAt.applyAsLong(first + offset));
         return entryIndex -> terms[(int) (entryIndex - first)];

@@ -71,6 +71,9 @@ public final class Driver<R> implements Part, ProtocolRunner {
     /** Writes wait while a TimeoutNow is held, and an applied batch need not wake the driver. */
     private static final long APPLIER_POLL_NANOS = 1_000_000;
 
+    private static final ProtocolInput TURN_WITH_TICK = new ProtocolInput.TurnStarted(true);
+    private static final ProtocolInput TURN_WITHOUT_TICK = new ProtocolInput.TurnStarted(false);
+
     private final MemberContext<R> member;
     private final Protocol protocol;
     private final FlightRecorder recorder;
@@ -137,7 +140,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         this.boots = new BootGuardLink(guard, raft, member.inbox()::wakeDriver);
         this.admission = boots.admission();
         this.published = new StatusPublisher(member, raft, latencies);
-        this.proposals = new ProposalCoordinator<>(member, this);
+        this.proposals = new ProposalCoordinator<>(member, this, this::receive);
         this.reads = new ReadDispatcher(member, this);
         this.commits =
                 new CommitDispatcher<>(
@@ -216,7 +219,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         long now = member.clock().now();
         long next =
                 Math.min(
-                        protocol.nanosUntilElection(facts(), now),
+                        protocol.nanosUntilElection(admission, now),
                         proposals.batcher().nanosUntilDue(now));
         next = protocol.awaitsApplier() ? Math.min(next, APPLIER_POLL_NANOS) : next;
         next =
@@ -263,7 +266,9 @@ public final class Driver<R> implements Part, ProtocolRunner {
                 handle(events.get(handled++));
             }
         } finally {
-            DriverInbox.failRequests(events.subList(handled, events.size()));
+            if (handled < events.size()) {
+                DriverInbox.failRequests(events.subList(handled, events.size()));
+            }
         }
         if (stopped) {
             return false;
@@ -271,7 +276,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         if (ticked) {
             step(new ProtocolInput.TimersPolled());
         }
-        boolean proposed = proposals.dispatch(turnNanos, ticked, this::receive);
+        boolean proposed = proposals.dispatch(turnNanos, ticked);
         boolean dispatched = reads.dispatch(turnNanos, ticked) || proposed;
         if (dispatched || (ticked && hasUnfinishedWork())) {
             pacer.onWork(turnNanos);
@@ -306,11 +311,11 @@ public final class Driver<R> implements Part, ProtocolRunner {
         quiescence.followHostLoad();
         boolean ticked =
                 turnNanos - lastTickNanos >= pacer.tickNanos(protocol)
-                        || protocol.nanosUntilElection(facts(), turnNanos) <= 0;
+                        || protocol.nanosUntilElection(admission, turnNanos) <= 0;
         if (ticked) {
             proposals.forwarder().unblock();
         }
-        step(new ProtocolInput.TurnStarted(ticked || hasEvents));
+        step(ticked || hasEvents ? TURN_WITH_TICK : TURN_WITHOUT_TICK);
         return ticked;
     }
 
@@ -336,9 +341,18 @@ public final class Driver<R> implements Part, ProtocolRunner {
 
     private void finishTurn(long now, boolean ticked) {
         Raft raft = protocol.core();
-        membership.raiseVersionIfAllowed(now, proposals::proposeNodeCommand);
+        if (membership.mayRaiseVersion()) {
+            membership
+                    .versionRaiser()
+                    .raiseIfAllowed(now, raft.members(), proposals::proposeNodeCommand);
+        }
         repairs.update(now);
-        published.localState().update(raft, index -> step(new ProtocolInput.CommitRestored(index)));
+        published.localState().update(raft);
+        if (published.localState().isRequested()) {
+            published
+                    .localState()
+                    .restoreCommit(raft, index -> step(new ProtocolInput.CommitRestored(index)));
+        }
         quiescence.review(ticked);
         member.sender().flush();
         Status status = raft.status();
@@ -440,7 +454,7 @@ public final class Driver<R> implements Part, ProtocolRunner {
         ServerId from = received.from();
         PeerMessage message = PeerCodec.decode(received.frame());
         pacer.onReceived(message, turnNanos);
-        if (!protocol.accepts(facts(), message)) {
+        if (!protocol.accepts(admission, message)) {
             return;
         }
         switch (message) {
@@ -513,8 +527,8 @@ public final class Driver<R> implements Part, ProtocolRunner {
             recorder.onStepFailed();
             throw broken;
         }
-        for (ProtocolOutput output : outputs) {
-            switch (output) {
+        for (int i = 0; i < outputs.size(); i++) {
+            switch (outputs.get(i)) {
                 case ProtocolOutput.Send(var to, var message) -> send(to, message);
                 case ProtocolOutput.Core(var core) -> execute(core, input);
                 case ProtocolOutput.Repair repair -> repairs.execute(repair, turnNanos);

@@ -15,7 +15,8 @@ import java.util.function.LongConsumer;
 /**
  * Brings a member that has restarted without a quorum back to the state that it had before, on
  * request. Its snapshot or durable state machine may lack most of the log, so it applies the log up
- * to the {@link CommitHint}. The driver calls {@link #update}; any thread may call the rest.
+ * to the {@link CommitHint}. The driver calls {@link #update} and {@link #restoreCommit}; any
+ * thread may call the rest.
  */
 public final class LocalStateLoader {
     private static final long UNDECIDED = Long.MAX_VALUE;
@@ -48,10 +49,8 @@ public final class LocalStateLoader {
         onCommit = wake;
     }
 
-    /**
-     * Called after each turn. {@code commit} passes an index to {@link Raft#restoreCommitIndex}.
-     */
-    public void update(Raft raft, LongConsumer commit) {
+    /** Called after each turn. */
+    public void update(Raft raft) {
         Status status = raft.status();
         long index = Math.min(status.commitIndex(), status.durableIndex());
         if (index > committed.index() && index >= status.snapshotIndex()) {
@@ -61,8 +60,18 @@ public final class LocalStateLoader {
                 wake.run();
             }
         }
+    }
+
+    /** Whether {@link #restoreCommit} has work. */
+    public boolean isRequested() {
+        return requested;
+    }
+
+    /** Serves a request. {@code commit} passes an index to {@link Raft#restoreCommitIndex}. */
+    public void restoreCommit(Raft raft, LongConsumer commit) {
+        Status status = raft.status();
         LogPosition hint = hintAtStart;
-        if (requested && hint != null && status.leader() == null) {
+        if (hint != null && status.leader() == null) {
             requested = false;
             long target = findTarget(raft, status, hint);
             if (target > status.commitIndex()) {

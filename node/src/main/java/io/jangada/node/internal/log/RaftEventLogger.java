@@ -77,8 +77,8 @@ public final class RaftEventLogger implements Observer {
 
     @Override
     public void stepped(Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
-        for (Output output : outputs) {
-            switch (output) {
+        for (int i = 0; i < outputs.size(); i++) {
+            switch (outputs.get(i)) {
                 case Output.Changed next -> roleChanged(next, input);
                 case Output.Reconfigured(var next) -> reconfigured(next, raft.status());
                 case Output.FetchSnapshot fetch -> fetching(fetch, raft.status());

@@ -101,7 +101,7 @@ public final class ClusterVersionRaiser {
      * @param propose appends a payload to the log, and returns false if the core refused it
      */
     public void raiseIfAllowed(long now, Members members, Predicate<Payload> propose) {
-        if (state.clusterVersion() >= state.support().allowed()) {
+        if (!allowsHigherVersion()) {
             return;
         }
         Set<ServerId> required = new TreeSet<>(members.all());
@@ -121,6 +121,10 @@ public final class ClusterVersionRaiser {
                         EntryCodec.encode(new NodeCommand.RaiseVersion(version, members.all())))) {
             proposedVersion = version;
         }
+    }
+
+    boolean allowsHigherVersion() {
+        return state.clusterVersion() < state.support().allowed();
     }
 
     private void startAttempt(long now) {

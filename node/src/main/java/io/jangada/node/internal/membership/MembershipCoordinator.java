@@ -8,7 +8,6 @@ import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverInbox;
-import io.jangada.node.storage.Payload;
 import io.jangada.raft.Input;
 import io.jangada.raft.Members;
 import io.jangada.raft.Message;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -134,10 +132,9 @@ public final class MembershipCoordinator {
                 new DriverInbox.ChangeRequested(raft.members(), next, new CompletableFuture<>()));
     }
 
-    public void raiseVersionIfAllowed(long now, Predicate<Payload> propose) {
-        if (isCaughtUpLeader()) {
-            versionRaiser.raiseIfAllowed(now, raft.members(), propose);
-        }
+    /** Whether {@link ClusterVersionRaiser#raiseIfAllowed} may be called, and may have work. */
+    public boolean mayRaiseVersion() {
+        return versionRaiser.allowsHigherVersion() && isCaughtUpLeader();
     }
 
     private boolean isCaughtUpLeader() {

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.progress;
 
+import io.jangada.node.internal.wire.Payloads;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
@@ -73,9 +74,7 @@ public final class LagDetector {
             trafficSinceNanos = now;
             trafficBytes = 0;
         }
-        for (Payload payload : payloads) {
-            trafficBytes += payload.size();
-        }
+        trafficBytes += Payloads.totalBytes(payloads);
         if (trafficBytes >= BURST_BYTES) {
             trafficBytes = 0;
             burstEndsAtNanos = now + BURST_TIMEOUTS * timeoutNanos;

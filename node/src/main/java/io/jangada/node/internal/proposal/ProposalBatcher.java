@@ -131,7 +131,8 @@ public final class ProposalBatcher {
         delayedCommands = 0;
         delayed = false;
         joinedLate = false;
-        List<DriverInbox.FrameReceived> held = List.copyOf(forwards);
+        List<DriverInbox.FrameReceived> held =
+                forwards.isEmpty() ? List.of() : List.copyOf(forwards);
         forwards.clear();
         forwardedCommands = 0;
         forwardedBytes = 0;

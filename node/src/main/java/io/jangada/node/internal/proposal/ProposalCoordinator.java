@@ -24,7 +24,6 @@ import io.jangada.raft.Raft;
 import io.jangada.raft.Sizes;
 import io.jangada.raft.Status;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -35,6 +34,7 @@ import java.util.function.Consumer;
 public final class ProposalCoordinator<R> {
     private final MemberContext<R> member;
     private final ProtocolRunner runner;
+    private final Consumer<DriverInbox.FrameReceived> receive;
     private final KnownLeader leader;
     private final Journal journal;
     private final Applier<R> applier;
@@ -46,15 +46,20 @@ public final class ProposalCoordinator<R> {
     private final SessionExpirer sessionExpirer;
     private final EntryPhaseTracker phases;
 
-    public ProposalCoordinator(MemberContext<R> member, ProtocolRunner runner) {
+    /** {@code receive} takes the forwards that were held for a batch. */
+    public ProposalCoordinator(
+            MemberContext<R> member,
+            ProtocolRunner runner,
+            Consumer<DriverInbox.FrameReceived> receive) {
         Config config = member.config();
         this.member = member;
         this.runner = runner;
+        this.receive = receive;
         this.leader = runner.leader();
         this.journal = member.journal();
         this.applier = member.applier();
         this.proposals = member.proposals();
-        this.forwarder = new ProposalForwarder<>(member, this::step);
+        this.forwarder = new ProposalForwarder<>(member, this::step, this::maySend);
         this.phases = new EntryPhaseTracker(member);
         this.forwardTimeout = new ForwardTimeout(config.core().electionTimeoutMin());
         this.proposalLimit =
@@ -79,8 +84,8 @@ public final class ProposalCoordinator<R> {
         return forwarder;
     }
 
-    /** Releases a batch if one is due. {@code receive} takes the forwards that were held for it. */
-    public boolean dispatch(long now, boolean ticked, Consumer<DriverInbox.FrameReceived> receive) {
+    /** Releases a batch if one is due. */
+    public boolean dispatch(long now, boolean ticked) {
         if (ticked
                 && forwardTimeout.checkExpired(
                         runner.protocol().coreTime(now),
@@ -92,11 +97,14 @@ public final class ProposalCoordinator<R> {
         batcher.setCommitWait(commitWaitNanos());
         boolean due =
                 batcher.checkDue(now, forwarder.unsentCount(), forwarder.newestProposedAt(now));
-        boolean proposed = due && propose(now, receive);
+        boolean proposed = due && propose(now);
         if (proposed) {
             batcher.setCommitWait(commitWaitNanos());
         }
-        proposals.setWakeThreshold(batcher.armTimer(now));
+        int wakeThreshold = batcher.armTimer(now);
+        if (wakeThreshold != 0) { // Collecting has reset it.
+            proposals.setWakeThreshold(wakeThreshold);
+        }
         return proposed;
     }
 
@@ -118,16 +126,17 @@ public final class ProposalCoordinator<R> {
                 && proposals.pending() > forwarder.unsentCount();
     }
 
-    private boolean propose(long now, Consumer<DriverInbox.FrameReceived> receive) {
+    private boolean propose(long now) {
         long lingerNanos = Math.clamp(applier.lingerNanos(), 0, member.config().tick());
         // A follower lingers half as long, because its batch lingers again at the leader.
         List<DriverInbox.FrameReceived> forwards =
                 batcher.release(now, leader.isSelf() ? lingerNanos : lingerNanos / 2);
         forwards.forEach(receive);
-        return forwarder.sendBatches(
-                        now,
-                        () -> leader.id() != null && !journal.full() && leavesRoomForForwards())
-                || !forwards.isEmpty();
+        return forwarder.sendBatches(now) || !forwards.isEmpty();
+    }
+
+    private boolean maySend() {
+        return leader.id() != null && !journal.full() && leavesRoomForForwards();
     }
 
     /** A leader's own proposals can wait, whereas it drops forwarded ones at a full queue. */
@@ -177,7 +186,9 @@ public final class ProposalCoordinator<R> {
 
     private void step(List<Payload> commands) {
         int[] sizes = new int[commands.size()];
-        Arrays.setAll(sizes, i -> commands.get(i).size());
+        for (int i = 0; i < sizes.length; i++) {
+            sizes[i] = commands.get(i).size();
+        }
         runner.step(new ProtocolInput.Core(new Input.Propose(0, Sizes.of(sizes)), commands));
     }
 
@@ -186,11 +197,12 @@ public final class ProposalCoordinator<R> {
      * member if it were appended. Dropping at a full disk queue is safe, since the sender retries.
      */
     public boolean admitsForward(List<Payload> forwarded) {
-        return !journal.full()
-                && forwarded.stream()
-                        .allMatch(payload ->
-                                EntryCodec.isForwardable(payload)
-                                        && payload.size() <= journal.payloadBytesMax());
+        for (Payload payload : forwarded) {
+            if (!EntryCodec.isForwardable(payload) || payload.size() > journal.payloadBytesMax()) {
+                return false;
+            }
+        }
+        return !journal.full();
     }
 
     /** Also called when the same leader starts a new term, which may lose proposals too. */

@@ -31,6 +31,7 @@ public final class ProposalForwarder<R> {
     private final long boot;
     private final PendingProposals<R> proposals;
     private final Consumer<List<Payload>> propose;
+    private final BooleanSupplier condition;
     private final FragmentSender fragments;
     private final ForwardWindow window;
 
@@ -46,11 +47,13 @@ public final class ProposalForwarder<R> {
     private boolean sent;
     private boolean forwarded;
 
-    ProposalForwarder(MemberContext<R> member, Consumer<List<Payload>> propose) {
+    ProposalForwarder(
+            MemberContext<R> member, Consumer<List<Payload>> propose, BooleanSupplier condition) {
         this.config = member.config();
         this.boot = member.boot();
         this.proposals = member.proposals();
         this.propose = propose;
+        this.condition = condition;
         this.fragments =
                 new FragmentSender(
                         config.core(),
@@ -134,7 +137,7 @@ public final class ProposalForwarder<R> {
             unsent.unknown().forEach(pending -> pending.fail(Reason.TIMED_OUT));
             resendCount = 0;
         } else {
-            unsentQueue.addAll(proposals.takeNew());
+            proposals.drainNewTo(unsentQueue);
         }
     }
 
@@ -143,7 +146,7 @@ public final class ProposalForwarder<R> {
      * disk is far behind: the other members can commit without that disk, so nothing else would
      * bound its queue.
      */
-    public boolean sendBatches(long now, BooleanSupplier condition) {
+    public boolean sendBatches(long now) {
         boolean worked = false;
         while (!blocked && !unsentQueue.isEmpty() && condition.getAsBoolean()) {
             if (unsentQueue.element().fragmented) {
@@ -249,7 +252,8 @@ public final class ProposalForwarder<R> {
 
     /** Takes as many commands and bytes as fit into one message, but at least one command. */
     private List<PendingProposal<R>> nextBatch() {
-        List<PendingProposal<R>> batch = new ArrayList<>();
+        List<PendingProposal<R>> batch =
+                new ArrayList<>(Math.min(unsentQueue.size(), config.core().appendEntriesMax()));
         long bytes = 0;
         while (batch.size() < config.core().appendEntriesMax()) {
             PendingProposal<R> next = unsentQueue.peek();

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.protocol;
 
+import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.node.internal.protocol.placement.LeaderPreference;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
@@ -138,7 +139,7 @@ public final class Protocol {
     }
 
     private void onTurnStarted(boolean tick) {
-        if (tick && !holdsElectionTimer(state.facts)) {
+        if (tick && !holdsElectionTimer(state.facts.admission())) {
             state.step(new Input.Tick(coreTime(state.facts.now())));
         }
         if (!state.mayVote() && state.isLeader()) {
@@ -152,13 +153,13 @@ public final class Protocol {
                         && !(input instanceof Input.Read read && read.lease()),
                 "messages and lease reads must pass the protocol's rules");
         boolean timer = input instanceof Input.Tick || input instanceof Input.ElectionElapsed;
-        if (!timer || !holdsElectionTimer(state.facts)) {
+        if (!timer || !holdsElectionTimer(state.facts.admission())) {
             state.step(input, payloads);
         }
     }
 
     private void onReceived(ServerId from, PeerMessage message) {
-        if (!accepts(state.facts, message)) {
+        if (!accepts(state.facts.admission(), message)) {
             return;
         }
         state.quiescence.onReceived(from, message);
@@ -215,7 +216,7 @@ public final class Protocol {
     }
 
     private void campaignIfDue() {
-        if (holdsElectionTimer(state.facts)) {
+        if (holdsElectionTimer(state.facts.admission())) {
             return;
         }
         state.failover.poll(state.mayVote() && !state.facts.diskSlow() && canLead(), state::step);
@@ -312,8 +313,8 @@ public final class Protocol {
     }
 
     /** Whether any part of the member may act on a message. Progress reports change no term. */
-    public boolean accepts(Facts facts, PeerMessage message) {
-        return state.readmission.allows(facts.admission(), message)
+    public boolean accepts(Admission admission, PeerMessage message) {
+        return state.readmission.allows(admission, message)
                 && (message instanceof PeerMessage.Progress
                         || (!rebase.isPending()
                                 && TermValidator.isPlausible(message, raft.durableTerm())));
@@ -382,16 +383,14 @@ public final class Protocol {
                         && raft.durableTerm() >= senderTerm);
     }
 
-    private boolean holdsElectionTimer(Facts facts) {
-        return isQuiet()
-                || rebase.isPending()
-                || state.readmission.holdsElectionTimer(facts.admission());
+    private boolean holdsElectionTimer(Admission admission) {
+        return isQuiet() || rebase.isPending() || state.readmission.holdsElectionTimer(admission);
     }
 
     /** The time from {@code now} until an election may be due, usual or early. */
-    public long nanosUntilElection(Facts facts, long now) {
+    public long nanosUntilElection(Admission admission, long now) {
         long early = state.failover.nanosUntilDue() - Math.max(0, state.timers.nanosUntil(now));
-        return holdsElectionTimer(facts)
+        return holdsElectionTimer(admission)
                 ? Long.MAX_VALUE
                 : Math.min(toRealNanos(raft.untilElection(coreTime(now))), early);
     }

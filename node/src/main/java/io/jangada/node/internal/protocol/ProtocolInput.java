@@ -181,7 +181,9 @@ public sealed interface ProtocolInput {
             payloads = carrier.payloads();
             if (carrier.message() instanceof Message.AppendEntries sent) {
                 int skipped = (int) (entries.first() - sent.entries().first());
-                return payloads.subList(skipped, skipped + entries.count());
+                return entries.count() == payloads.size() && skipped == 0
+                        ? payloads
+                        : payloads.subList(skipped, skipped + entries.count());
             }
         }
         return entries.configurations().isEmpty()

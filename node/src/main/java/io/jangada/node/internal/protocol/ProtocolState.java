@@ -104,7 +104,8 @@ final class ProtocolState {
     }
 
     private void pass(List<Output> results, List<Payload> payloads) {
-        for (Output output : results) {
+        for (int i = 0; i < results.size(); i++) {
+            Output output = results.get(i);
             if (output instanceof Output.Send(var to, var message)) {
                 sendFromCore(to, message, payloads);
             } else {
@@ -191,7 +192,7 @@ final class ProtocolState {
 
     void emit(ProtocolOutput output) {
         if (outputs == null) {
-            outputs = new ArrayList<>();
+            outputs = new ArrayList<>(4);
         }
         outputs.add(output);
     }

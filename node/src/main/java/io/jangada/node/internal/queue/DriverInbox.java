@@ -10,6 +10,7 @@ import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.codec.PeerCodecs;
+import io.jangada.node.internal.wire.Payloads;
 import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
@@ -264,7 +265,7 @@ public final class DriverInbox implements Transport.Receiver, PeerCodecs.CodecSo
         long bytes;
 
         boolean offer(FrameReceived received) {
-            long more = bytes(received.frame());
+            long more = Payloads.totalBytes(received.frame().payloads());
             if (waiting.size() >= framesMax
                     || (more > 0 && !account.hasRoomFor(more))
                     || (!waiting.isEmpty() && bytes + more > frameBytesMax)) {
@@ -276,16 +277,10 @@ public final class DriverInbox implements Transport.Receiver, PeerCodecs.CodecSo
             return true;
         }
 
-        private static long bytes(Frame frame) {
-            long bytes = 0;
-            for (Payload payload : frame.payloads()) {
-                bytes += payload.size();
-            }
-            return bytes;
-        }
-
         void drainTo(List<Event> drained) {
-            drained.addAll(waiting);
+            for (int i = 0; i < waiting.size(); i++) {
+                drained.add(waiting.get(i));
+            }
             waiting.clear();
             account.release(bytes);
             bytes = 0;
@@ -417,7 +412,7 @@ public final class DriverInbox implements Transport.Receiver, PeerCodecs.CodecSo
             return List.of();
         }
         ArrayList<Event> drained = urgent;
-        urgent = new ArrayList<>();
+        urgent = new ArrayList<>(4);
         appends.drainTo(drained);
         chunks.drainTo(drained);
         controlFrames = 0;

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
@@ -36,7 +37,7 @@ public final class PendingProposals<R> {
 
     private final long bytesMax;
     private ArrayDeque<PendingProposal<R>> byAge = new ArrayDeque<>();
-    private ArrayList<PendingProposal<R>> newProposals = new ArrayList<>();
+    private final ArrayList<PendingProposal<R>> newProposals = new ArrayList<>();
 
     /**
      * Applied proposals whose results wait for the end of their batch. The state machine may block
@@ -162,6 +163,7 @@ public final class PendingProposals<R> {
             offered = false;
             slots = newSlots(slotsMin);
             byAge = new ArrayDeque<>();
+            newProposals.trimToSize();
             undelivered.trimToSize();
         }
     }
@@ -191,15 +193,13 @@ public final class PendingProposals<R> {
         wakeThreshold = proposals;
     }
 
-    /** Returns the proposals added since the last call, in sequence order. */
-    public synchronized List<PendingProposal<R>> takeNew() {
+    /** Moves the proposals added since the last call to {@code target}, in sequence order. */
+    public synchronized void drainNewTo(Collection<PendingProposal<R>> target) {
         wakeThreshold = 0;
-        if (newProposals.isEmpty()) {
-            return List.of();
+        for (int i = 0; i < newProposals.size(); i++) {
+            target.add(newProposals.get(i));
         }
-        List<PendingProposal<R>> taken = newProposals;
-        newProposals = new ArrayList<>();
-        return taken;
+        newProposals.clear();
     }
 
     /**

@@ -7,7 +7,7 @@ import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Check;
-import io.jangada.raft.Codec;
+import io.jangada.raft.CodecBuffer;
 import io.jangada.raft.Input;
 import io.jangada.raft.Output;
 import io.jangada.raft.Raft;
@@ -71,7 +71,15 @@ public final class FlightRecorder implements Part {
     // Owned by the driver thread.
     private final long[] draws = new long[DRAWS_MAX];
     private int drawCount;
-    private @Nullable Bytes stepInput;
+    private final CodecBuffer input = new CodecBuffer();
+    private final OutputHash outputHash = new OutputHash();
+
+    /** Whether {@link #input} holds the input of the step in progress. */
+    private boolean recordsStep;
+
+    /** At least {@link #pendingBytes}, which only the driver raises. */
+    private long pendingBytesBound;
+
     private int remainingBytes;
 
     /** The number of steps recorded in this half, or -1 if the next half will not continue it. */
@@ -124,7 +132,7 @@ public final class FlightRecorder implements Part {
             @Override
             public void stepping(Raft raft, Input input) {
                 next.stepping(raft, input);
-                stepInput = disabled ? null : prepare(raft, input);
+                recordsStep = !disabled && prepare(raft, input);
                 drawCount = 0;
             }
 
@@ -162,44 +170,41 @@ public final class FlightRecorder implements Part {
     }
 
     /**
-     * Encodes the input and starts a new half if it does not fit. Returns null if the input is
+     * Encodes the input and starts a new half if it does not fit. Returns false if the input is
      * skipped.
      */
-    private @Nullable Bytes prepare(Raft raft, Input input) {
+    private boolean prepare(Raft raft, Input next) {
         try {
-            Bytes encoded = Codec.encode(input);
-            int neededBytes = frameBytes(encoded.size(), DRAWS_MAX);
+            input.encode(next);
+            int neededBytes = frameBytes(input.size(), DRAWS_MAX);
             if (checkOverloaded()) {
-                return null;
+                return false;
             }
             if (remainingBytes < neededBytes) {
                 startHalf(raft);
             }
             if (remainingBytes < neededBytes) {
                 disable(
-                        "an input of "
-                                + encoded.size()
-                                + " bytes does not fit into half of the file",
+                        "an input of " + input.size() + " bytes does not fit into half of the file",
                         null);
             }
-            return encoded;
+            return true;
         } catch (RuntimeException failed) {
             disable("the Raft state could not be recorded", failed);
-            return null;
+            return false;
         }
     }
 
     private void record(byte kind, List<Output> outputs) {
-        Bytes input = stepInput;
-        stepInput = null;
-        if (disabled || input == null) {
+        if (disabled || !recordsStep) {
             return;
         }
+        recordsStep = false;
         try {
             Check.that(
                     drawCount <= DRAWS_MAX, "a step made more than " + DRAWS_MAX + " random draws");
             int size = frameBytes(input.size(), drawCount);
-            int hash = OutputHash.of(outputs);
+            int hash = outputHash.of(outputs);
             Runnable wake = null;
             synchronized (pending) {
                 ByteBuffer frames = beginFrame(false, size);
@@ -268,6 +273,9 @@ public final class FlightRecorder implements Part {
      * written, so that there is one gap and not many.
      */
     private boolean checkOverloaded() {
+        if (!overloaded && pendingBytesBound <= halfBytes) {
+            return false;
+        }
         synchronized (pending) {
             overloaded = pendingBytes > (overloaded ? 0 : halfBytes);
         }
@@ -280,6 +288,7 @@ public final class FlightRecorder implements Part {
     /** Starts a frame of {@code size} bytes. Call it and fill the buffer under the lock. */
     private ByteBuffer beginFrame(boolean startsHalf, int size) {
         pendingBytes += size;
+        pendingBytesBound = pendingBytes;
         if (startsHalf
                 || pending.isEmpty()
                 || pending.getLast().frames().position() + size > BUFFER_BYTES) {

@@ -82,19 +82,6 @@ public final class FlightRecorderFormat {
         return (int) checksum.getValue();
     }
 
-    /**
-     * Returns the checksum of the frame that has this payload and starts at this offset in its
-     * half.
-     */
-    static int checksum(long sequence, int offsetInHalf, ByteBuffer payload) {
-        CRC32C checksum = new CRC32C();
-        ByteBuffer where = ByteBuffer.allocate(16);
-        where.putLong(sequence).putInt(offsetInHalf).putInt(payload.remaining());
-        checksum.update(where.flip());
-        checksum.update(payload);
-        return (int) checksum.getValue();
-    }
-
     static void writeSettings(ByteBuffer to, Settings settings) {
         to.putLong(settings.electionTimeoutMin()).putLong(settings.heartbeat());
         to.putLong(settings.appendBytesMax()).putLong(settings.appendEntriesMax());

@@ -201,7 +201,7 @@ public final class FlightRecorderReader {
         }
         ByteBuffer payload = file.slice(at + FlightRecorderFormat.FRAME_HEADER_BYTES, length);
         if (file.getInt(at + 4)
-                != FlightRecorderFormat.checksum(sequence, at - start, payload.duplicate())) {
+                != new FrameChecksum().of(sequence, at - start, payload.duplicate())) {
             return null;
         }
         return new ValidFrame(at, payload, at + FlightRecorderFormat.FRAME_HEADER_BYTES + length);

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 final class FlightRecorderWriter {
     private final Disk disk;
     private final int halfBytes;
+    private final FrameChecksum checksum = new FrameChecksum();
     private long sequence = -1;
     private int offsetInHalf;
 
@@ -42,12 +43,13 @@ final class FlightRecorderWriter {
     }
 
     private void fillChecksums(ByteBuffer frames) {
+        ByteBuffer payload = frames.duplicate();
         for (int at = 0; at < frames.limit(); ) {
             int length = frames.getInt(at);
-            ByteBuffer payload = frames.slice(at + FlightRecorderFormat.FRAME_HEADER_BYTES, length);
-            frames.putInt(
-                    at + 4, FlightRecorderFormat.checksum(sequence, offsetInHalf + at, payload));
-            at += FlightRecorderFormat.FRAME_HEADER_BYTES + length;
+            int start = at + FlightRecorderFormat.FRAME_HEADER_BYTES;
+            payload.limit(start + length).position(start);
+            frames.putInt(at + 4, checksum.of(sequence, offsetInHalf + at, payload));
+            at = start + length;
         }
     }
 

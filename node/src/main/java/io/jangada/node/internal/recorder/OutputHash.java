@@ -1,6 +1,7 @@
 package io.jangada.node.internal.recorder;
 
 import io.jangada.raft.Codec;
+import io.jangada.raft.CodecBuffer;
 import io.jangada.raft.Entries;
 import io.jangada.raft.Members;
 import io.jangada.raft.Output;
@@ -14,21 +15,21 @@ import java.util.List;
 /**
  * Hashes the outputs of one Raft step, so that a replay can check that it produces the same ones.
  * Each field is hashed explicitly, because the hash codes of enums differ between processes and
- * those of records may.
+ * those of records may. Not thread-safe.
  */
 public final class OutputHash {
     private static final long PRIME = 0x9e37_79b9_7f4a_7c15L;
 
     private long hash;
 
-    private OutputHash() {}
+    private final CodecBuffer encoded = new CodecBuffer();
 
-    public static int of(List<Output> outputs) {
-        OutputHash hash = new OutputHash();
-        for (Output output : outputs) {
-            hash.add(output);
+    public int of(List<Output> outputs) {
+        hash = 0;
+        for (int i = 0; i < outputs.size(); i++) {
+            add(outputs.get(i));
         }
-        return Long.hashCode(hash.hash);
+        return Long.hashCode(hash);
     }
 
     private void add(Output output) {
@@ -44,7 +45,8 @@ public final class OutputHash {
             }
             case Output.Send(var to, var message) -> {
                 add(3, to.value());
-                add(Codec.encode(message).hashCode());
+                encoded.encode(message);
+                add(encoded.contentHash());
             }
             case Output.Commit(long index) -> add(4, index);
             case Output.ReadReady(long ticket, long index) -> {
@@ -96,6 +98,9 @@ public final class OutputHash {
         add(entries.first(), entries.count());
         for (long index = entries.first(); index <= entries.last(); index++) {
             add(entries.term(index), entries.size(index));
+        }
+        if (entries.configurations().isEmpty()) {
+            return;
         }
         entries.configurations()
                 .forEach((index, members) -> {

@@ -89,7 +89,7 @@ public final class EntryCodec {
     public static boolean isForwardable(Payload payload) {
         return payload.kind() == Payload.Kind.COMMAND
                 && payload.size() >= ProposalId.BYTES
-                && payload.bytes().buffer().getLong() != NO_MEMBER;
+                && payload.bytes().longAt(0) != NO_MEMBER;
     }
 
     /**
@@ -97,11 +97,9 @@ public final class EntryCodec {
      * member}.
      */
     public static boolean isProposedBy(Payload payload, ServerId member, long boot) {
-        if (!isForwardable(payload)) {
-            return false;
-        }
-        ByteBuffer id = payload.bytes().buffer();
-        return id.getLong() == member.value() && id.getLong() == boot;
+        return isForwardable(payload)
+                && payload.bytes().longAt(0) == member.value()
+                && payload.bytes().longAt(Long.BYTES) == boot;
     }
 
     /** Decodes a payload from the log. The result shares its bytes. */
@@ -121,13 +119,12 @@ public final class EntryCodec {
     }
 
     private static EntryContent decodeCommand(Bytes bytes) {
-        ByteBuffer from = bytes.buffer();
-        long member = from.getLong();
+        long member = bytes.longAt(0);
         if (member == NO_MEMBER) {
-            return decodeNodeCommand(from);
+            return decodeNodeCommand(bytes.buffer().position(Long.BYTES));
         }
-        long boot = from.getLong();
-        long marked = from.getLong();
+        long boot = bytes.longAt(Long.BYTES);
+        long marked = bytes.longAt(2 * Long.BYTES);
         long sequence = marked < 0 ? -marked : marked;
         ProposalId id =
                 new ProposalId(
@@ -138,6 +135,7 @@ public final class EntryCodec {
         if (bytes.size() <= Fragment.HEADER_BYTES || id.sequence() <= 0) {
             return new EntryContent.MalformedFragment();
         }
+        ByteBuffer from = bytes.buffer().position(ProposalId.BYTES);
         int commandBytes = from.getInt();
         int offset = from.getInt();
         return offset >= 0 && (long) offset + from.remaining() <= commandBytes

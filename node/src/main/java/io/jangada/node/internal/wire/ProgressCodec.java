@@ -104,7 +104,7 @@ final class ProgressCodec {
             return null;
         }
         Bytes body = payloads.getFirst().bytes();
-        return body.buffer().getLong() == 0 ? new Probe(forward.term(), body.size()) : null;
+        return body.longAt(0) == 0 ? new Probe(forward.term(), body.size()) : null;
     }
 
     /** Returns null for any other message, and for a malformed one. */

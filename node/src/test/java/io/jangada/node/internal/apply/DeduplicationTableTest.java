@@ -36,6 +36,18 @@ class DeduplicationTableTest {
     }
 
     @Test
+    void forgetsATrimmedBootAlthoughItWasTheLastOneUsed() {
+        for (int i = 0; i < DeduplicationTable.REMOVED_MEMBER_BOOTS_MAX; i++) {
+            table.admit(new ProposalId(new ServerId(100 + i), 7, 1));
+        }
+        assertThat(table.admit(new ProposalId(A, 7, 1))).isTrue();
+
+        table.onConfiguration(Members.of(B));
+
+        assertThat(table.admit(new ProposalId(A, 7, 1))).isTrue();
+    }
+
+    @Test
     void tracksMembersAndBootsSeparately() {
         assertThat(table.admit(new ProposalId(A, 7, 5))).isTrue();
         assertThat(table.admit(new ProposalId(B, 7, 5))).isTrue();

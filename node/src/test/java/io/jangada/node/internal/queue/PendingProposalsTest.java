@@ -26,7 +26,7 @@ class PendingProposalsTest {
 
         assertThat(proposals.offerAll(batch)).isTrue();
 
-        assertThat(proposals.takeNew()).containsExactly(batch.get(0), batch.get(2));
+        assertThat(takeNew()).containsExactly(batch.get(0), batch.get(2));
         assertThat(outcomes).containsExactly(new Outcome.Refused<>(Reason.BUSY));
     }
 
@@ -45,9 +45,9 @@ class PendingProposalsTest {
         PendingProposal<String> one = offer(1, 10);
         PendingProposal<String> two = offer(1, 10);
 
-        assertThat(proposals.takeNew()).containsExactly(one, two);
+        assertThat(takeNew()).containsExactly(one, two);
         assertThat(two.sequence).isGreaterThan(one.sequence);
-        assertThat(proposals.takeNew()).isEmpty();
+        assertThat(takeNew()).isEmpty();
     }
 
     @Test
@@ -175,6 +175,12 @@ class PendingProposalsTest {
         PendingProposal<String> pending = pending(bytes, deadline);
         assertThat(offer(proposals, pending)).isNull();
         return pending;
+    }
+
+    private List<PendingProposal<String>> takeNew() {
+        List<PendingProposal<String>> taken = new ArrayList<>();
+        proposals.drainNewTo(taken);
+        return taken;
     }
 
     /** Returns why the proposal was rejected, or null. */
