@@ -1,12 +1,13 @@
 package io.jangada.frontend.call;
 
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.internal.timing.Phase;
 import io.jangada.node.internal.timing.PhaseListeners;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.concurrent.FastThreadLocal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,29 +22,15 @@ import javax.net.ssl.SSLSession;
 
 /** The context of one call (its threads, client and lifetime), whether it is gRPC or JSON. */
 public abstract class CallContext implements Executor {
-    /**
-     * The metadata that marks a call from the JSON gateway, as in etcd. Such a call is
-     * authenticated only by its token, never by a certificate.
-     */
-    public static final Metadata.Key<String> GATEWAY_MARKER =
-            Metadata.Key.of("grpcgateway-accept", Metadata.ASCII_STRING_MARSHALLER);
+    private static final FastThreadLocal<@Nullable CallContext> CURRENT = new FastThreadLocal<>();
 
-    private static final ScopedValue<CallContext> CURRENT = ScopedValue.newInstance();
+    // The checks set these four on the event loop. The call's hand-offs publish them.
+    private CallerSource callerSource = () -> Caller.ANONYMOUS;
+    private @Nullable Object attachment;
+    private CallObserver observer = CallObserver.NONE;
 
-    /** Set on the event loop before the service sees the call. Blocking tasks also read it. */
-    private volatile CallerSource callerSource = () -> Caller.ANONYMOUS;
-
-    /** Set on the event loop before the service sees the request. Password threads also read it. */
-    private volatile @Nullable Object attachment;
-
-    /**
-     * Null unless slow requests are logged. Set on the event loop before the service sees the
-     * request.
-     */
-    private volatile @Nullable RequestTimer timer;
-
-    /** Null without an audit log. Set on the event loop before the service sees the call. */
-    private volatile @Nullable CallObserver observer;
+    /** Null unless slow requests are logged. */
+    private @Nullable RequestTimer timer;
 
     /** Not volatile, because every call writes it. The call's hand-offs publish it. */
     private String userName = "";
@@ -72,32 +59,23 @@ public abstract class CallContext implements Executor {
         callerSource = source;
     }
 
-    public final void setObserver(CallObserver callObserver) {
-        observer = callObserver;
+    /** Adds an observer. Only the event loop may do so, before the service starts. */
+    public void observe(CallObserver added) {
+        observer = observer.equals(CallObserver.NONE) ? added : new ObserverPair(observer, added);
+    }
+
+    public final CallObserver observer() {
+        return observer;
     }
 
     /** See {@link CallObserver#onResult}. */
     public final void reportResult(Result.Answer result) {
-        CallObserver current = observer;
-        if (current != null) {
-            current.onResult(result);
-        }
-    }
-
-    /** See {@link CallObserver#onAborted}. */
-    public final void reportAbort(Status status) {
-        CallObserver current = observer;
-        if (current != null) {
-            current.onAborted(status);
-        }
+        observer.onResult(result);
     }
 
     /** See {@link CallObserver#onStreamRequest}. */
     public final void reportStreamRequest(Object request, @Nullable String refusal) {
-        CallObserver current = observer;
-        if (current != null) {
-            current.onStreamRequest(request, refusal);
-        }
+        observer.onStreamRequest(request, refusal);
     }
 
     public final void setTimer(RequestTimer callTimer) {
@@ -146,7 +124,7 @@ public abstract class CallContext implements Executor {
         return Objects.requireNonNullElse(callerOrNull(), Caller.ANONYMOUS);
     }
 
-    /** Keeps one object of an interceptor for the service. The transports do not read it. */
+    /** Keeps one object of a check for the service. The transports do not read it. */
     public final void attach(Object value) {
         attachment = value;
     }
@@ -157,11 +135,11 @@ public abstract class CallContext implements Executor {
     }
 
     /**
-     * Returns the call whose event gRPC is delivering, or the one that this thread entered with
-     * {@link #runInContext}.
+     * Returns the call whose service is running, or the one that this thread entered with {@link
+     * #runInContext}.
      */
     public static CallContext current() {
-        return CURRENT.get();
+        return Objects.requireNonNull(CURRENT.get(), "no call is current");
     }
 
     /**
@@ -169,7 +147,21 @@ public abstract class CallContext implements Executor {
      * call.
      */
     public void runInContext(Runnable work) {
-        ScopedValue.where(CURRENT, this).run(work);
+        CallContext outer = makeCurrent();
+        try {
+            work.run();
+        } finally {
+            restoreCurrent(outer);
+        }
+    }
+
+    /** Returns the call that was current before, which {@link #restoreCurrent} must get. */
+    final @Nullable CallContext makeCurrent() {
+        return CURRENT.getAndSet(this);
+    }
+
+    static void restoreCurrent(@Nullable CallContext outer) {
+        CURRENT.set(outer);
     }
 
     /** Runs {@code task} later on the event loop, with this as the current call. Thread-safe. */
@@ -208,6 +200,12 @@ public abstract class CallContext implements Executor {
 
     /** Returns the owner of the call's memory, whose listeners run outside this context. */
     public abstract CallMemory memory();
+
+    /**
+     * Returns the request's metadata, which {@link RequestHeaders} reads. Only the event loop may
+     * ask, and not after the call {@linkplain CallMemory#tryStayOpen stays open}.
+     */
+    public abstract Http2Headers headers();
 
     /** Returns the client's address. */
     public abstract InetAddress clientAddress();

@@ -1,22 +1,49 @@
 package io.jangada.frontend.call;
 
+import com.google.protobuf.MessageLite;
+
 import io.grpc.Status;
+import io.jangada.frontend.streaming.MessageBatch;
+import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Result;
 
 import org.jspecify.annotations.Nullable;
 
-/** Learns what an interceptor cannot see of a call. Called on any thread. */
+/** Learns what happens to a call, for a metric or a log. Called on any thread. */
 public interface CallObserver {
-    /** The store has executed the call's operation. Its response may still fail, or be streamed. */
-    void onResult(Result.Answer result);
+    CallObserver NONE = new CallObserver() {};
 
-    /** The transport ends the call with {@code status}. Interceptors see only a cancellation. */
-    void onAborted(Status status);
+    /** A request has arrived. Called on the event loop, before the service sees it. */
+    default void onRequest(Object request) {}
+
+    /** The store has executed the call's operation. Its response may still fail, or be streamed. */
+    default void onResult(Result.Answer result) {}
+
+    /**
+     * The service has sent a protobuf message, a {@link MessageBatch} or a {@link StreamedMessage}.
+     */
+    default void onResponse(Object response) {}
 
     /**
      * A stream has answered one request, and stays open.
      *
      * @param refusal the reason that the client gets, or null if the request was accepted
      */
-    void onStreamRequest(Object request, @Nullable String refusal);
+    default void onStreamRequest(Object request, @Nullable String refusal) {}
+
+    /**
+     * The call's status is decided: by a check, the service, a timer, the transport or the client's
+     * cancellation. Called once, before the status is written.
+     */
+    default void onClosed(Status status) {}
+
+    /** Returns the size in protobuf's encoding of a request or a response. */
+    static int bytesOf(Object message) {
+        return switch (message) {
+            case MessageLite whole -> whole.getSerializedSize();
+            case MessageBatch batch -> batch.bytes();
+            case StreamedMessage streamed -> streamed.bytes();
+            default -> 0;
+        };
+    }
 }

@@ -13,86 +13,76 @@ import java.util.concurrent.ScheduledExecutorService;
 import javax.net.ssl.SSLSession;
 
 /** The context of a call that an HTTP exchange carries. */
-public final class ExchangeCallContext extends CallContext {
-    private final HttpExchange exchange;
-    private final boolean json;
+abstract class ExchangeCallContext extends CallContext {
+    protected final HttpExchange exchange;
 
     /** Known before the exchange drops its headers. A race only repeats the guess. */
     private @Nullable ClientKind clientKind;
 
-    /**
-     * @param json whether the call came through the JSON gateway
-     */
-    public ExchangeCallContext(HttpExchange exchange, boolean json) {
+    ExchangeCallContext(HttpExchange exchange) {
         this.exchange = exchange;
-        this.json = json;
         exchange.markCall();
     }
 
     @Override
-    public ScheduledExecutorService eventLoop() {
+    public final ScheduledExecutorService eventLoop() {
         return exchange.eventLoop();
     }
 
     @Override
-    public Executor blockingExecutor() {
+    public final Executor blockingExecutor() {
         return task -> exchange.blockingExecutor().execute(handOff(task));
     }
 
     @Override
-    public CallMemory memory() {
+    public final CallMemory memory() {
         return exchange.memory();
     }
 
     @Override
-    public InetAddress clientAddress() {
+    public final InetAddress clientAddress() {
         return exchange.clientAddress();
     }
 
     @Override
-    public @Nullable SSLSession sslSession() {
+    public final @Nullable SSLSession sslSession() {
         return exchange.sslSession();
     }
 
     @Override
-    public boolean isJson() {
-        return json;
+    public final String transport() {
+        return isJson() ? exchange.jsonTransport() : super.transport();
     }
 
     @Override
-    public String transport() {
-        return json ? exchange.jsonTransport() : super.transport();
-    }
-
-    @Override
-    public ClientKind clientKind() {
+    public final ClientKind clientKind() {
         ClientKind kind = clientKind;
         if (kind == null) {
-            kind = json ? ClientKind.OTHER : ClientKind.of(exchange);
+            kind = isJson() ? ClientKind.OTHER : ClientKind.of(exchange);
             clientKind = kind;
         }
         return kind;
     }
 
     @Override
-    public void dismissClient() {
+    public final void dismissClient() {
         if (clientKind().isBalancedByGrpc()) {
             exchange.runInOrder(() -> exchange.dismissClient(Dismissal.AT_ONCE));
         }
     }
 
     @Override
-    public boolean hasAwaitedConnection() {
+    public final boolean hasAwaitedConnection() {
         return exchange.hasAwaitedConnection();
     }
 
     @Override
-    public boolean hasEnded() {
+    public final boolean hasEnded() {
         return exchange.hasEnded();
     }
 
     @Override
-    public void whenEnded(Runnable action) {
+    public final void whenEnded(Runnable action) {
         exchange.whenEnded(action);
     }
 }

@@ -1,95 +1,397 @@
 package io.jangada.frontend.call;
 
-import com.google.protobuf.Message;
-
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.jangada.frontend.http.HttpExchange;
+import io.jangada.frontend.streaming.StreamedMessage;
+import io.jangada.node.internal.timing.Phase;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
+import java.util.function.IntConsumer;
 
 /**
- * The service's side of a gRPC or JSON call. It delivers events to the service on the event loop,
- * in the call's context, and turns what the service throws into a status.
+ * One gRPC or JSON call, from its headers to its status. Its method's checks see it first, and then
+ * {@linkplain #serve serve} it; the service responds to this same object. Checks and service run on
+ * the event loop, and what they throw becomes the status. Owned by the event loop, unless a method
+ * says otherwise.
  */
-public abstract class ServiceCall extends ServerCall<Object, Object> {
-    private static final Listener<Object> NO_LISTENER = new Listener<>() {};
+public abstract class ServiceCall extends ExchangeCallContext implements ResponseStream<Object> {
+    /** Never changed. */
+    protected static final Metadata NO_TRAILERS = new Metadata();
 
-    private final MethodDescriptor<Object, Object> descriptor;
-    protected final CallContext context;
+    private static final Status NO_REQUEST =
+            Status.INTERNAL.withDescription("Half-closed without a request");
 
-    /** Whether the service has closed the call, or the call was cancelled. */
-    protected volatile boolean closed;
+    private static final AtomicReferenceFieldUpdater<ServiceCall, State> STATE =
+            AtomicReferenceFieldUpdater.newUpdater(ServiceCall.class, State.class, "state");
 
-    protected volatile boolean cancelled;
-
-    /** Owned by the event loop. */
-    protected Listener<Object> listener = NO_LISTENER;
-
-    protected ServiceCall(MethodDescriptor<Object, Object> descriptor, CallContext context) {
-        this.descriptor = descriptor;
-        this.context = context;
+    private enum State {
+        OPEN,
+        CLOSED,
+        CANCELLED
     }
 
-    /** Ends the call with {@code status}, unless it is closed. The service sees a cancellation. */
-    public abstract void abort(Status status);
+    private final ServiceMethod method;
 
-    /** Returns an empty request of the call's method. */
-    public final Message requestPrototype() {
-        var marshaller =
-                (MethodDescriptor.PrototypeMarshaller<Object>) descriptor.getRequestMarshaller();
-        return (Message) Objects.requireNonNull(marshaller.getMessagePrototype());
+    /** Null if the method takes a single request. */
+    private @Nullable RequestStream stream;
+
+    private volatile State state = State.OPEN;
+
+    /** A single response, until the status is known. Used by the responding thread. */
+    private @Nullable Object response;
+
+    /** The request that has arrived before the service has started. */
+    private @Nullable Object firstRequest;
+
+    /** What a check does when that request is complete. */
+    private @Nullable Runnable onFirstRequest;
+
+    private boolean firstRequested;
+    private boolean inputEnded;
+    private boolean admitted;
+    private boolean started;
+    private @Nullable Runnable onReady;
+    private @Nullable Runnable onCancel;
+    private @Nullable Future<?> deadlineTimer;
+    private long deadlineNanos;
+
+    protected ServiceCall(HttpExchange exchange, ServiceMethod method) {
+        super(exchange);
+        this.method = method;
     }
 
-    public final void onRequest(Object request) {
-        if (!closed) {
-            runService(() -> listener.onMessage(request));
-        }
+    public final ServiceMethod method() {
+        return method;
     }
 
-    public final void onHalfClose() {
-        if (!closed) {
-            runService(listener::onHalfClose);
-        }
-    }
+    // The transport's side.
 
-    protected final void runService(Runnable step) {
-        try {
-            context.runInContext(step);
-        } catch (StatusRuntimeException rejected) {
-            abort(rejected.getStatus());
-        } catch (RuntimeException | OutOfMemoryError fault) {
-            abort(CallContext.logFailure(fault));
-        }
-    }
+    /** Allows the transport to deliver further requests, but none before this has returned. */
+    public abstract void readRequests(int messages);
 
-    /** Call this when the exchange has ended. A call that is still open is cancelled. */
-    protected final void onEnded() {
-        if (!closed) {
-            closed = true;
-            cancelled = true;
-        }
-        release();
-        notifyEnd();
-    }
+    /** Sends one response of a stream. Called on any thread. */
+    protected abstract void sendMessage(Object message);
+
+    /** Sends the single response, if any, and the status. Called once, on any thread. */
+    protected abstract void finish(@Nullable Object message, Status status, Metadata trailers);
 
     /** Frees what the transport holds for the call's requests. */
     protected void release() {}
 
-    protected final void notifyEnd() {
-        Listener<Object> last = listener;
-        listener = NO_LISTENER;
-        runService(cancelled ? last::onCancel : last::onComplete);
+    /** Passes the call to its checks. */
+    protected final void begin() {
+        stream = method.hasSingleRequest() ? null : new RequestStream(this);
+        exchange.whenEnded(this::onEnded);
+        if (!method.hasSingleResponse()) {
+            exchange.allowPauses();
+        }
+        try {
+            method.checks.accept(this);
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            fail(fault);
+        }
+    }
+
+    /** Receives a request that {@link #readRequests} has allowed. */
+    public final void onRequest(Object request) {
+        if (isClosed()) {
+            return;
+        }
+        observer().onRequest(request);
+        if (started) {
+            inject(request);
+        } else {
+            firstRequest = request;
+            if (stream != null) {
+                resumeChecks();
+            }
+        }
+    }
+
+    /** Receives the end of the client's requests. */
+    public final void onHalfClose() {
+        inputEnded = true;
+        if (!admitted) {
+            resumeChecks();
+        } else if (stream == null) {
+            startService();
+        } else {
+            RequestStream requests = stream;
+            run(() -> requests.end(/* cancelled= */ false));
+        }
+    }
+
+    /** Receives the news that the client has taken the responses so far. */
+    protected final void onReady() {
+        if (stream != null && !isClosed()) {
+            stream.resume();
+        }
+        if (onReady != null) {
+            run(onReady);
+        }
+    }
+
+    private void onEnded() {
+        boolean _ = tryClose(State.CANCELLED, Status.CANCELLED);
+        if (deadlineTimer != null) {
+            deadlineTimer.cancel(false);
+        }
+        release();
+        notifyCancellation();
+    }
+
+    // The checks' side.
+
+    /** Also tells {@code observer} of a request that has arrived already. */
+    @Override
+    public final void observe(CallObserver observer) {
+        super.observe(observer);
+        if (firstRequest != null) {
+            observer.onRequest(firstRequest);
+        }
+    }
+
+    /**
+     * Ends the call when its {@code grpc-timeout} has passed. Most clients also cancel the call
+     * then, but proxies, JSON clients and clients that lost their network do not.
+     *
+     * @throws StatusRuntimeException if the timeout is malformed or zero
+     */
+    public final void startDeadline() {
+        long nanos = GrpcTimeout.nanosOf(headers());
+        if (nanos == 0) {
+            throw GrpcTimeout.EXCEEDED.asRuntimeException();
+        }
+        if (nanos != GrpcTimeout.NONE) {
+            memory().setTimeout(nanos);
+            deadlineNanos = System.nanoTime() + nanos;
+            deadlineTimer =
+                    eventLoop()
+                            .schedule(
+                                    () -> abort(GrpcTimeout.EXCEEDED), nanos, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /** {@linkplain #run Runs} {@code check} when the client has sent its first request, or none. */
+    public final void awaitRequest(Runnable check) {
+        onFirstRequest = check;
+        if (inputEnded || (stream != null && firstRequest != null)) {
+            resumeChecks();
+        } else {
+            requestFirst();
+        }
+    }
+
+    /** Returns the request that {@link #awaitRequest} has waited for. */
+    public final @Nullable Object firstRequest() {
+        return firstRequest;
+    }
+
+    private void requestFirst() {
+        if (!firstRequested) {
+            firstRequested = true;
+            readRequests(1);
+        }
+    }
+
+    private void resumeChecks() {
+        Runnable check = onFirstRequest;
+        onFirstRequest = null;
+        if (check != null) {
+            run(check);
+        }
+    }
+
+    /** Passes a stream's demand to {@code pacer}, which calls {@link #readRequests} in its time. */
+    public final void paceRequests(IntConsumer pacer) {
+        Objects.requireNonNull(stream).setSource(pacer);
+    }
+
+    /** Ends the checks. The service starts at once, or when its single request is complete. */
+    public final void serve() {
+        admitted = true;
+        if (stream != null || inputEnded) {
+            startService();
+        } else {
+            requestFirst();
+        }
+    }
+
+    private void startService() {
+        Object request = firstRequest;
+        firstRequest = null;
+        if (isClosed() || (stream == null && request == null)) {
+            abort(NO_REQUEST);
+            return;
+        }
+        started = true;
+        enter(Phase.APPLY);
+        CallContext outer = makeCurrent();
+        try {
+            StreamObserver<Object> requests = method.handler.start(request, this);
+            if (stream != null) {
+                stream.open(Objects.requireNonNull(requests));
+            }
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            fail(fault);
+        } finally {
+            restoreCurrent(outer);
+        }
+        if (!method.hasSingleResponse()) {
+            onReady();
+        }
+        if (stream != null && request != null) {
+            inject(request);
+        }
+        if (stream != null && inputEnded) {
+            onHalfClose();
+        }
+    }
+
+    /** Hands the service of a stream a request as if the client had sent it. */
+    public final void inject(Object request) {
+        run(() -> Objects.requireNonNull(stream).onRequest(request));
+    }
+
+    /** Runs a step of the checks or of the service, unless the call is closed. It may throw. */
+    public final void run(Runnable step) {
+        if (!isClosed()) {
+            runGuarded(step);
+        }
+    }
+
+    private void runGuarded(Runnable step) {
+        try {
+            runInContext(step);
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            fail(fault);
+        }
+    }
+
+    private void fail(Throwable fault) {
+        abort(
+                fault instanceof StatusRuntimeException refusal
+                        ? refusal.getStatus()
+                        : logFailure(fault));
+    }
+
+    /**
+     * Ends the call with {@code status}, unless it is closed. The service sees a cancellation.
+     * Thread-safe.
+     */
+    public final void abort(Status status) {
+        if (tryClose(State.CANCELLED, status)) {
+            finish(null, status, NO_TRAILERS);
+            if (started) {
+                eventLoop().execute(this::notifyCancellation); // The service may be on the stack.
+            }
+        }
+    }
+
+    private void notifyCancellation() {
+        if (state != State.CANCELLED) {
+            return;
+        }
+        Runnable handler = onCancel;
+        onCancel = null;
+        if (handler != null) {
+            runGuarded(handler);
+        }
+        RequestStream requests = stream;
+        if (requests != null) {
+            runGuarded(() -> requests.end(/* cancelled= */ true));
+        }
+    }
+
+    // The service's side.
+
+    @Override
+    public final void onNext(Object message) {
+        if (isClosed()) {
+            StreamedMessage.drop(message);
+            return;
+        }
+        if (deadlineTimer != null && message instanceof StreamedMessage streamed) {
+            streamed.setDeadline(
+                    deadlineNanos, GrpcTimeout.EXCEEDED); // It is sent after the close.
+        }
+        observer().onResponse(message);
+        if (method.hasSingleResponse()) {
+            response = message;
+        } else {
+            sendMessage(message);
+        }
+    }
+
+    @Override
+    public final void onCompleted() {
+        close(Status.OK, NO_TRAILERS);
+    }
+
+    @Override
+    public final void onError(Throwable error) {
+        close(
+                Status.fromThrowable(error),
+                Objects.requireNonNullElse(Status.trailersFromThrowable(error), NO_TRAILERS));
+    }
+
+    private void close(Status status, Metadata trailers) {
+        Object message = response;
+        response = null; // It may be large, and the client may read its copy slowly.
+        boolean first = tryClose(State.CLOSED, status);
+        if (!first || !status.isOk()) {
+            StreamedMessage.drop(message);
+            message = null;
+        }
+        if (first) {
+            finish(message, status, trailers);
+        }
+    }
+
+    /** The service, a timer and the client may all end the call, on different threads. */
+    private boolean tryClose(State next, Status status) {
+        if (isClosed() || !STATE.compareAndSet(this, State.OPEN, next)) {
+            return false;
+        }
+        observer().onClosed(status);
+        return true;
+    }
+
+    /** Returns whether the call's status is decided. Thread-safe. */
+    public final boolean isClosed() {
+        return state != State.OPEN;
     }
 
     @Override
     public final boolean isCancelled() {
-        return cancelled;
+        return state == State.CANCELLED;
     }
 
     @Override
-    public final MethodDescriptor<Object, Object> getMethodDescriptor() {
-        return descriptor;
+    public final void setOnReadyHandler(Runnable handler) {
+        onReady = handler;
+    }
+
+    @Override
+    public final void setOnCancelHandler(Runnable handler) {
+        onCancel = handler;
+    }
+
+    @Override
+    public final void disableAutoRequest() {
+        Objects.requireNonNull(stream).disableAutoRequest();
+    }
+
+    @Override
+    public final void request(int messages) {
+        Objects.requireNonNull(stream).request(messages);
     }
 }

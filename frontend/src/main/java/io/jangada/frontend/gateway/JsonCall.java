@@ -3,21 +3,20 @@ package io.jangada.frontend.gateway;
 import com.google.protobuf.Message;
 
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.jangada.frontend.admission.ResponseErrors;
-import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ServiceCall;
+import io.jangada.frontend.call.ServiceMethod;
+import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.streaming.JsonEncoding;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.frontend.streaming.StreamedMessage;
+import io.netty.handler.codec.http2.Http2Headers;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntConsumer;
 
 /**
  * A gRPC call whose messages are JSON. A unary response is the whole body. Each response of a
@@ -29,10 +28,9 @@ final class JsonCall extends ServiceCall {
             Status.RESOURCE_EXHAUSTED.withDescription(
                     "the member has too little memory for a response of this size");
 
-    private final boolean streaming;
+    private final Http2Headers headers;
     private final JsonResponseWriter out;
-    private final Runnable onClosed;
-    private final IntConsumer onDemand;
+    private final JsonRequestReader reader;
 
     /**
      * The number of responses that the client has not read. Updated by the responding thread and
@@ -40,61 +38,44 @@ final class JsonCall extends ServiceCall {
      */
     private final AtomicInteger unreadResponses = new AtomicInteger();
 
-    /** Used by the responding threads, one at a time. */
-    private @Nullable Object unaryResponse;
-
     /**
-     * @param onDemand receives the service's demand for further requests
-     * @param onClosed runs on the thread that closes the call
+     * @param headers those of the exchange's headers that count as the call's metadata
      */
     JsonCall(
-            MethodDescriptor<Object, Object> method,
-            CallContext context,
+            HttpExchange exchange,
+            ServiceMethod method,
+            Http2Headers headers,
             JsonResponseWriter out,
-            IntConsumer onDemand,
-            Runnable onClosed) {
-        super(method, context);
+            JsonRequestReader reader) {
+        super(exchange, method);
+        this.headers = headers;
         this.out = out;
-        this.onClosed = onClosed;
-        this.onDemand = onDemand;
-        this.streaming = !method.getType().serverSendsOneMessage();
+        this.reader = reader;
     }
 
-    /** Starts the service. */
-    void start(ServerCallHandler<Object, Object> service, Metadata metadata) {
-        context.whenEnded(this::onEnded);
-        runService(() -> {
-            listener = service.startCall(this, metadata);
-            listener.onReady();
-        });
+    void start() {
+        begin();
     }
 
     @Override
-    public void abort(Status status) {
-        if (!closed) {
-            context.reportAbort(status);
-            cancelled = true;
-            close(status, new Metadata());
-            context.execute(this::notifyEnd);
-        }
+    public Http2Headers headers() {
+        return headers;
     }
 
     @Override
-    public void request(int messages) {
-        onDemand.accept(messages);
+    public boolean isJson() {
+        return true;
     }
 
     @Override
-    public void sendHeaders(Metadata headers) {}
+    public void readRequests(int messages) {
+        reader.addDemand(messages);
+    }
 
     @Override
-    public void sendMessage(Object message) {
-        if (closed) {
-            StreamedMessage.drop(message);
-        } else if (!streaming) {
-            unaryResponse = message;
-        } else if (message instanceof MessageBatch batch) {
-            batch.sendMessages(this);
+    protected void sendMessage(Object message) {
+        if (message instanceof MessageBatch batch) {
+            batch.forEachMessage(this::sendLine);
         } else {
             sendLine(message);
         }
@@ -118,8 +99,8 @@ final class JsonCall extends ServiceCall {
     }
 
     private void markRead() {
-        if (unreadResponses.decrementAndGet() == 0 && !closed) {
-            runService(listener::onReady);
+        if (unreadResponses.decrementAndGet() == 0) {
+            onReady();
         }
     }
 
@@ -140,18 +121,11 @@ final class JsonCall extends ServiceCall {
     }
 
     @Override
-    public void close(Status status, Metadata trailers) {
-        Object response = unaryResponse;
-        unaryResponse = null; // It may be large, and the client may read its text slowly.
-        if (closed) {
-            StreamedMessage.drop(response);
-            return;
-        }
-        closed = true;
-        onClosed.run();
+    protected void finish(@Nullable Object response, Status status, Metadata trailers) {
+        exchange.runInOrder(reader::close);
         if (!status.isOk()) {
-            StreamedMessage.drop(response);
-            out.closeWithError(status, trailers, streaming);
+            out.closeWithError(status, trailers, !method().hasSingleResponse());
+
         } else if (response instanceof StreamedMessage streamed) {
             out.closeWithBody(streamed);
         } else if (response == null) {
@@ -164,9 +138,9 @@ final class JsonCall extends ServiceCall {
     private void closeWithBody(Message response) {
         JsonText body = print("", response, "");
         if (body == null) {
-            out.closeWithError(OUT_OF_MEMORY, new Metadata(), false);
-        } else if (!context.memory().tryKeepResponse(body.bytes())) {
-            out.closeWithError(ResponseErrors.NO_MEMORY, new Metadata(), false);
+            out.closeWithError(OUT_OF_MEMORY, NO_TRAILERS, false);
+        } else if (!memory().tryKeepResponse(body.bytes())) {
+            out.closeWithError(ResponseErrors.NO_MEMORY, NO_TRAILERS, false);
         } else {
             out.closeWithBody(body);
         }
@@ -174,6 +148,6 @@ final class JsonCall extends ServiceCall {
 
     @Override
     public boolean isReady() {
-        return unreadResponses.get() == 0 && !closed;
+        return unreadResponses.get() == 0 && !isClosed();
     }
 }

@@ -1,17 +1,16 @@
 package io.jangada.frontend.gateway;
 
-import io.grpc.Metadata;
-import io.grpc.ServerMethodDefinition;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.jangada.api.internal.BackupMetadata;
-import io.jangada.api.internal.SessionMetadata;
-import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.RequestHeaders;
+import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.RequestSource;
 import io.jangada.frontend.http.RequestTarget;
 import io.jangada.frontend.http.RouteHandler;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.AsciiString;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,39 +23,33 @@ import java.util.Map;
  * because {@code curl -d} declares a form.
  */
 public final class JsonGateway implements RouteHandler {
-    private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+    private final Map<String, ServiceMethod> methods = new HashMap<>();
 
     /** etcd's gateway forwards every header with this prefix. The services read only a few. */
     private static final String METADATA_PREFIX = "grpc-metadata-";
 
-    private static final List<Metadata.Key<String>> CONTEXT_HEADERS =
+    private static final List<AsciiString> CONTEXT_HEADERS =
             List.of(
-                    SessionMetadata.SESSION,
-                    SessionMetadata.SEQUENCE,
-                    SessionMetadata.FIRST_INCOMPLETE,
-                    textKey("traceparent"));
-
-    private static final List<String> FORWARDED_HEADERS =
+                    RequestHeaders.SESSION,
+                    RequestHeaders.SEQUENCE,
+                    RequestHeaders.FIRST_INCOMPLETE,
+                    RequestHeaders.TRACEPARENT);
+    private static final List<AsciiString> FORWARDED_HEADERS =
             List.of(
-                    "authorization",
-                    "grpc-timeout",
-                    "hasleader",
-                    "token",
-                    BackupMetadata.FORMAT.name());
+                    RequestHeaders.AUTHORIZATION,
+                    RequestHeaders.TIMEOUT,
+                    RequestHeaders.HAS_LEADER,
+                    RequestHeaders.TOKEN,
+                    RequestHeaders.BACKUP_FORMAT);
 
     private final int messageBytesMax;
 
     /**
-     * @param services the services, including their interceptors
      * @param messageBytesMax the size limit for a request in protobuf encoding
      */
-    public JsonGateway(List<ServerServiceDefinition> services, int messageBytesMax) {
+    public JsonGateway(List<ServiceMethod> served, int messageBytesMax) {
         this.messageBytesMax = messageBytesMax;
-        for (ServerServiceDefinition service : services) {
-            for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
-                methods.put(method.getMethodDescriptor().getFullMethodName(), method);
-            }
-        }
+        served.forEach(method -> methods.put(method.name(), method));
     }
 
     /** Returns this gateway with support for calls over WebSocket. */
@@ -76,21 +69,18 @@ public final class JsonGateway implements RouteHandler {
      *     gRPC does and the gateway does not. Browsers present their certificate for any page, so
      *     the caller must then keep cross-origin requests away from the handler
      */
-    public RouteHandler forPaths(
-            Map<String, ServerMethodDefinition<?, ?>> byPath, boolean certificateLogin) {
+    public RouteHandler forPaths(Map<String, ServiceMethod> byPath, boolean certificateLogin) {
         return (exchange, target) -> {
-            Metadata metadata = metadata(exchange);
+            Http2Headers metadata = metadata(exchange);
             if (certificateLogin) {
-                metadata.discardAll(CallContext.GATEWAY_MARKER);
+                metadata.remove(RequestHeaders.GATEWAY_MARKER);
             }
             serve(exchange, byPath.get(target.path()), metadata);
         };
     }
 
     private void serve(
-            HttpExchange exchange,
-            @Nullable ServerMethodDefinition<?, ?> method,
-            Metadata metadata) {
+            HttpExchange exchange, @Nullable ServiceMethod method, Http2Headers metadata) {
         if (method == null) {
             refuse(exchange, HttpResponseStatus.NOT_FOUND, Status.NOT_FOUND);
         } else if (!exchange.method().equals("POST")) {
@@ -102,7 +92,7 @@ public final class JsonGateway implements RouteHandler {
     }
 
     /** Returns the method at a path such as {@code /v3/kv/range}, or null if there is none. */
-    public @Nullable ServerMethodDefinition<?, ?> methodAt(String path) {
+    public @Nullable ServiceMethod methodAt(String path) {
         return methods.get(GatewayPaths.method(path));
     }
 
@@ -116,47 +106,34 @@ public final class JsonGateway implements RouteHandler {
     void startCall(
             HttpExchange exchange,
             RequestSource source,
-            ServerMethodDefinition<?, ?> method,
-            Metadata metadata,
+            ServiceMethod method,
+            Http2Headers metadata,
             JsonResponseSink out) {
-        if (!method.getMethodDescriptor().getType().serverSendsOneMessage()) {
-            exchange.allowPauses();
-        }
-        @SuppressWarnings("unchecked") // A method's marshaller and handler agree on the types.
-        var untyped = (ServerMethodDefinition<Object, Object>) method;
-        new JsonRequestReader(exchange, source, untyped.getMethodDescriptor(), out, messageBytesMax)
-                .start(untyped.getServerCallHandler(), metadata);
+        new JsonRequestReader(exchange, source, method, metadata, out, messageBytesMax).start();
     }
 
     /**
      * Returns new metadata with the gateway's marker and the request's session and trace headers.
      */
-    static Metadata newGatewayMetadata(HttpExchange exchange) {
-        Metadata metadata = new Metadata();
-        metadata.put(CallContext.GATEWAY_MARKER, "application/json");
-        for (Metadata.Key<String> key : CONTEXT_HEADERS) {
-            for (String name : List.of(METADATA_PREFIX + key.name(), key.name())) {
-                exchange.headers()
-                        .getAll(name)
-                        .forEach(value -> metadata.put(key, value.toString()));
-            }
+    static Http2Headers newGatewayMetadata(HttpExchange exchange) {
+        Http2Headers metadata = new DefaultHttp2Headers(/* validate= */ false);
+        metadata.add(RequestHeaders.GATEWAY_MARKER, HttpExchange.JSON);
+        for (AsciiString name : CONTEXT_HEADERS) {
+            metadata.add(name, exchange.headers().getAll(METADATA_PREFIX + name));
+            metadata.add(name, exchange.headers().getAll(name));
         }
         return metadata;
     }
 
-    static Metadata.Key<String> textKey(String name) {
-        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
-    }
-
-    private static Metadata metadata(HttpExchange exchange) {
-        Metadata metadata = newGatewayMetadata(exchange);
-        for (String name : FORWARDED_HEADERS) {
-            String value = exchange.header(METADATA_PREFIX + name);
-            if (value == null && !name.equals("token")) {
-                value = exchange.header(name);
+    private static Http2Headers metadata(HttpExchange exchange) {
+        Http2Headers metadata = newGatewayMetadata(exchange);
+        for (AsciiString name : FORWARDED_HEADERS) {
+            CharSequence value = exchange.headers().get(METADATA_PREFIX + name);
+            if (value == null && !name.equals(RequestHeaders.TOKEN)) {
+                value = exchange.headers().get(name);
             }
             if (value != null) {
-                metadata.put(textKey(name), value);
+                metadata.add(name, value);
             }
         }
         return metadata;

@@ -2,14 +2,11 @@ package io.jangada.frontend.gateway;
 
 import com.google.protobuf.Message;
 
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.frontend.admission.RequestCost;
 import io.jangada.frontend.admission.RequestErrors;
-import io.jangada.frontend.call.ExchangeCallContext;
+import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.RequestBody;
 import io.jangada.frontend.http.RequestSource;
@@ -17,6 +14,7 @@ import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.MemoryKind;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http2.Http2Headers;
 
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +50,8 @@ final class JsonRequestReader implements RequestBody.Listener {
     JsonRequestReader(
             HttpExchange exchange,
             RequestSource source,
-            MethodDescriptor<Object, Object> method,
+            ServiceMethod method,
+            Http2Headers headers,
             JsonResponseSink out,
             int messageBytesMax) {
         this.exchange = exchange;
@@ -60,7 +59,7 @@ final class JsonRequestReader implements RequestBody.Listener {
         this.memory = exchange.memory();
         this.messageBytesMax = messageBytesMax;
         this.elementsMax = RequestCost.elementsMax(memory.client().account().totalBytes());
-        this.singleRequest = method.getType().clientSendsOneMessage();
+        this.singleRequest = method.hasSingleRequest();
         int textBytesMax = textBytesMax(messageBytesMax);
         this.splitter = new JsonSplitter(textBytesMax, messageBytesMax / 2 * 3);
         this.needsBodyEnd = singleRequest && source instanceof RequestBody;
@@ -73,15 +72,16 @@ final class JsonRequestReader implements RequestBody.Listener {
                         length > 0);
         this.call =
                 new JsonCall(
+                        exchange,
                         method,
-                        new ExchangeCallContext(exchange, true),
+                        headers,
                         new JsonResponseWriter(exchange, out, this::onFirstResponse),
-                        this::addDemand,
-                        () -> exchange.runInOrder(this::close));
+                        this);
     }
 
-    void start(ServerCallHandler<Object, Object> service, Metadata metadata) {
-        call.start(service, metadata);
+    void start() {
+        call.start();
+
         advance();
         source.read(this);
     }
@@ -92,7 +92,7 @@ final class JsonRequestReader implements RequestBody.Listener {
     }
 
     /** In a separate task, so that no request is delivered while another is being handled. */
-    private void addDemand(int messages) {
+    void addDemand(int messages) {
         exchange.eventLoop()
                 .execute(() -> {
                     demand += messages;
@@ -194,7 +194,9 @@ final class JsonRequestReader implements RequestBody.Listener {
         boolean isShort = affordable < reserved;
         JsonRequestParser parser =
                 new JsonRequestParser(
-                        text.utf8(), call.requestPrototype(), isShort ? affordable : elementsMax);
+                        text.utf8(),
+                        call.method().requestPrototype(),
+                        isShort ? affordable : elementsMax);
         Message request;
         try {
             request = parser.parse();
@@ -243,7 +245,7 @@ final class JsonRequestReader implements RequestBody.Listener {
     }
 
     /** Drops what was not delivered. Reading goes on, to notice when the client disconnects. */
-    private void close() {
+    void close() {
         finished = true;
         received = null;
         splitter.discard();

@@ -66,7 +66,9 @@ sealed interface JsonResponseSink {
                 headers.addLong(HttpHeaderNames.CONTENT_LENGTH, bytes);
             }
             for (String name : trailers.keys()) {
-                Objects.requireNonNull(trailers.getAll(JsonGateway.textKey(name)))
+                Objects.requireNonNull(
+                                trailers.getAll(
+                                        Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER)))
                         .forEach(value -> headers.add(name, value));
             }
             exchange.writeHeaders(headers, false);

@@ -21,6 +21,7 @@ final class JsonResponseWriter {
 
     // Owned by the event loop.
     private boolean statusSent;
+    private boolean closed;
 
     /** Completes when all that was sent so far is written. Only a streamed message delays it. */
     private CompletableFuture<?> written = CompletableFuture.completedFuture(Status.OK);
@@ -69,12 +70,17 @@ final class JsonResponseWriter {
         });
     }
 
+    /** Drops the responses that follow: a timer may end a call while its service is responding. */
     void closeWithError(Status status, Metadata trailers, boolean streaming) {
         enqueue(() -> writeError(status, trailers, streaming));
+        exchange.runInOrder(() -> closed = true);
     }
 
     private void enqueue(Runnable step) {
         exchange.runInOrder(() -> {
+            if (closed) {
+                return;
+            }
             if (written.isDone()) {
                 step.run();
             } else {
@@ -94,16 +100,17 @@ final class JsonResponseWriter {
                     writeOk(JsonResponseSink.UNKNOWN_LENGTH);
                     return PieceWriter.toStage(sink.writePiece(piece, first, last));
                 };
-        exchange.runInOrder(() ->
-                written =
-                        written.thenCompose(_ ->
-                                        PieceWriter.writeJson(
-                                                before,
-                                                message,
-                                                after,
-                                                exchange.eventLoop(),
-                                                pieces))
-                                .thenAccept(status -> endStreamed(status, onSent, streaming)));
+        exchange.runInOrder(() -> {
+            if (closed) {
+                message.close();
+                return;
+            }
+            written =
+                    written.thenCompose(_ ->
+                                    PieceWriter.writeJson(
+                                            before, message, after, exchange.eventLoop(), pieces))
+                            .thenAccept(status -> endStreamed(status, onSent, streaming));
+        });
     }
 
     /** After a part of a message, only a broken response tells the client that it has failed. */

@@ -1,9 +1,9 @@
 package io.jangada.frontend.gateway;
 
-import io.grpc.Metadata;
-import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.jangada.frontend.admission.RequestErrors;
+import io.jangada.frontend.call.RequestHeaders;
+import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.RequestTarget;
 import io.jangada.frontend.http.RouteHandler;
@@ -11,6 +11,7 @@ import io.jangada.frontend.http.WebSocket;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
+import io.netty.handler.codec.http2.Http2Headers;
 
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,7 @@ public record WebSocketGateway(JsonGateway gateway, int frameBytesMax) implement
     }
 
     private void open(HttpExchange exchange, RequestTarget target, WebSocket socket) {
-        ServerMethodDefinition<?, ?> method = gateway.methodAt(target.path());
+        ServiceMethod method = gateway.methodAt(target.path());
         if (method == null) {
             exchange.reportRejection("a WebSocket for an unknown path");
             refuse(socket, Status.NOT_FOUND.withDescription("Not Found"));
@@ -67,11 +68,11 @@ public record WebSocketGateway(JsonGateway gateway, int frameBytesMax) implement
         socket.close();
     }
 
-    private static Metadata metadata(HttpExchange exchange) {
-        Metadata metadata = JsonGateway.newGatewayMetadata(exchange);
+    private static Http2Headers metadata(HttpExchange exchange) {
+        Http2Headers metadata = JsonGateway.newGatewayMetadata(exchange);
         String token = token(exchange);
         if (token != null) {
-            metadata.put(JsonGateway.textKey("authorization"), token);
+            metadata.add(RequestHeaders.AUTHORIZATION, token);
         }
         return metadata;
     }

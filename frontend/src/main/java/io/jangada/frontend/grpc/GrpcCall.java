@@ -4,37 +4,35 @@ import com.google.protobuf.MessageLite;
 
 import io.grpc.Decompressor;
 import io.grpc.Metadata;
-import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.frontend.admission.RequestErrors;
 import io.jangada.frontend.admission.ResponseErrors;
 import io.jangada.frontend.call.ClientKind;
-import io.jangada.frontend.call.ExchangeCallContext;
+import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.frontend.call.ServiceCall;
+import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.http.Dismissal;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.streaming.MessageBatch;
-import io.jangada.frontend.streaming.StreamedMessage;
+import io.netty.handler.codec.http2.Http2Headers;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.concurrent.atomic.AtomicLong;
-
 /**
- * One gRPC call, between its exchange and its service. The service may call it on any thread, one
- * at a time. The service's listener is called on the event loop, in the call's context.
+ * A call over gRPC, which {@link GrpcRequestReader} reads and {@link GrpcResponseWriter} writes.
  */
 final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
     /** A stream is ready while less than this waits for the socket. */
     static final int READY_BYTES = 512;
 
-    /**
-     * The heap of an open call's stream, exchange and interceptors, as ClientCostTest measures it.
-     */
+    /** The heap of an open call's stream, exchange and checks, as ClientCostTest measures it. */
     private static final int OPEN_CALL_BYTES = 1728;
+
+    /** A string and its array, without its text. */
+    private static final long STRING_BYTES = 48;
 
     /** The memory that a waiting message takes besides its bytes. */
     private static final int MESSAGE_OVERHEAD_BYTES = 256;
@@ -45,31 +43,23 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
 
     private static final String KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
 
-    private final HttpExchange exchange;
-    private final ServerMethodDefinition<Object, Object> method;
-    private final boolean singleResponse;
     private final AdmissionController.Permit permit;
     private final GrpcRequestReader reader;
     private final GrpcResponseWriter writer;
-    private final AtomicLong unsentBytes = new AtomicLong();
 
-    // A single response is held until the status is known. Used by the responding thread.
-    private @Nullable Metadata heldHeaders;
-    private @Nullable Object heldResponse;
+    /** Of a stream's responses. Guarded by this. */
+    private long unsentBytes;
 
     // Owned by the event loop.
     private boolean starting;
 
     GrpcCall(
             HttpExchange exchange,
-            ServerMethodDefinition<Object, Object> method,
+            ServiceMethod method,
             AdmissionController.Permit permit,
             int messageBytesMax,
             @Nullable Decompressor decompressor) {
-        super(method.getMethodDescriptor(), new ExchangeCallContext(exchange, false));
-        this.exchange = exchange;
-        this.method = method;
-        this.singleResponse = method.getMethodDescriptor().getType().serverSendsOneMessage();
+        super(exchange, method);
         this.permit = permit;
         this.reader = new GrpcRequestReader(this, exchange, messageBytesMax, decompressor);
         this.writer = new GrpcResponseWriter(exchange);
@@ -77,28 +67,23 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
 
     void start() {
         exchange.body().read(reader);
-        exchange.whenEnded(this::onEnded);
         exchange.memory().setCompactable(this);
-        if (!singleResponse) {
-            exchange.allowPauses();
-        }
         starting = true;
-        runService(() -> {
-            Metadata metadata = GrpcHeaders.toMetadata(exchange.headers());
-            listener = method.getServerCallHandler().startCall(this, metadata);
-            if (!singleResponse) {
-                listener.onReady();
-            }
-        });
+        begin();
         starting = false;
     }
 
     @Override
+    public Http2Headers headers() {
+        return exchange.headers();
+    }
+
+    @Override
     public long compact() {
-        long bytes = OPEN_CALL_BYTES + GrpcHeaders.metadataBytes(exchange.headers());
-        ClientKind _ = context.clientKind(); // The context remembers it.
+        String token = RequestHeaders.token(headers()); // The call keeps it, to resolve its caller.
+        ClientKind _ = clientKind(); // The context remembers it.
         exchange.dropHeaders();
-        return bytes;
+        return OPEN_CALL_BYTES + (token == null ? 0 : STRING_BYTES + token.length());
     }
 
     /** The memory account paces large requests, so they are no reason to shed other calls. */
@@ -111,31 +96,18 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
     }
 
     @Override
-    public void abort(Status status) {
-        if (closed) {
-            reader.close();
-            return;
-        }
-        context.reportAbort(status);
-        closed = true;
-        cancelled = true;
-        release();
-        exchange.runInOrder(() -> finish(status, new Metadata()));
-        notifyEnd();
-    }
-
-    @Override
     protected void release() {
         permit.release();
         reader.close();
     }
 
     @Override
-    public void request(int messages) {
-        if (exchange.eventLoop().inEventLoop() && starting) {
+    public void readRequests(int messages) {
+        if (starting) {
             reader.addDemand(messages); // Nothing has arrived yet.
             return;
         }
+
         // In a task of its own, so that no request is delivered while another is being handled.
         exchange.eventLoop()
                 .execute(() -> {
@@ -145,31 +117,23 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
     }
 
     @Override
-    public void sendHeaders(Metadata headers) {
-        if (singleResponse) {
-            heldHeaders = headers;
-            return;
-        }
+    protected void sendMessage(Object message) {
+        long bytes = MESSAGE_OVERHEAD_BYTES + sizeOf(message);
+        addUnsent(bytes);
         exchange.runInOrder(() -> {
             // A call counts only until its response starts, so that a slow reader does not block
             // other clients.
-            permit.release();
-            reader.releaseSingleRequest();
-            writer.writeHeaders(headers);
+            if (!writer.hasStarted()) {
+                permit.release();
+                reader.releaseSingleRequest();
+            }
+            writer.writeMessage(message, () -> onSent(bytes));
         });
     }
 
-    @Override
-    public void sendMessage(Object message) {
-        if (closed) {
-            StreamedMessage.drop(message);
-        } else if (singleResponse) {
-            heldResponse = message;
-        } else {
-            long bytes = MESSAGE_OVERHEAD_BYTES + sizeOf(message);
-            unsentBytes.addAndGet(bytes);
-            exchange.runInOrder(() -> writer.writeMessage(message, () -> onSent(bytes)));
-        }
+    private synchronized long addUnsent(long bytes) {
+        unsentBytes += bytes;
+        return unsentBytes;
     }
 
     private static long sizeOf(Object message) {
@@ -181,68 +145,56 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
     }
 
     private void onSent(long bytes) {
-        long unsent = unsentBytes.addAndGet(-bytes);
-        boolean becameReady = unsent < READY_BYTES && unsent + bytes >= READY_BYTES;
-        if ((becameReady || unsent == 0) && !closed) {
-            runService(listener::onReady);
+        long unsent = addUnsent(-bytes);
+        if (unsent == 0 || (unsent < READY_BYTES && unsent + bytes >= READY_BYTES)) {
+            onReady();
         }
     }
 
     @Override
-    public void close(Status status, Metadata trailers) {
-        Metadata headers = heldHeaders;
-        Object response = heldResponse;
-        heldResponse = null; // It may be large, and the client may read its copy slowly.
-        if (closed) {
-            StreamedMessage.drop(response);
+    protected void finish(@Nullable Object response, Status status, Metadata trailers) {
+        if (response instanceof MessageLite whole
+                && !memory().tryKeepResponse(whole.getSerializedSize())) {
+            finish(null, ResponseErrors.NO_MEMORY, NO_TRAILERS);
             return;
         }
-        if (status.isOk()
-                && response instanceof MessageLite whole
-                && !exchange.memory().tryKeepResponse(whole.getSerializedSize())) {
-            close(ResponseErrors.NO_MEMORY, new Metadata());
-            return;
-        }
-        closed = true;
         exchange.runInOrder(() -> {
             release();
-            if (status.isOk() && headers != null && response != null) {
-                writer.writeHeaders(headers);
-            }
-            if (status.isOk() && response != null) {
-                writer.writeMessage(response, null);
+            if (response != null) {
+                writer.writeLastMessage(response);
             } else {
-                StreamedMessage.drop(response);
+                writeStatus(status, trailers);
             }
-            finish(status, trailers);
         });
     }
 
-    /** Sends {@link EtcdError#BEHIND} in the form that makes the client try another member. */
-    private void finish(Status status, Metadata trailers) {
+    /**
+     * Sends {@link RequestErrors#BEHIND_TEXT} in the form that makes the client try another member.
+     */
+    private void writeStatus(Status status, Metadata trailers) {
         String text = status.getDescription();
         boolean behind = text != null && text.startsWith(RequestErrors.BEHIND_TEXT);
-        ClientKind client = behind ? context.clientKind() : ClientKind.OTHER;
+        ClientKind client = behind ? clientKind() : ClientKind.OTHER;
         if (!client.isBalancedByGrpc()) {
             writer.close(status, trailers);
         } else if (client == ClientKind.JETCD && !writer.hasStarted()) {
             exchange.refuse();
         } else {
             exchange.dismissClient(dismissalOf(client));
-            writer.close(singleResponse ? NOT_SENT : status, trailers);
+            writer.close(method().hasSingleResponse() ? NOT_SENT : status, trailers);
         }
     }
 
     /** A lease has time for few attempts, so the next one must reach another member. */
     private Dismissal dismissalOf(ClientKind client) {
-        if (!getMethodDescriptor().getFullMethodName().equals(KEEP_ALIVE)) {
+        if (!method().name().equals(KEEP_ALIVE)) {
             return Dismissal.AT_ONCE;
         }
         return client == ClientKind.GO ? Dismissal.BEFORE_RETRY : Dismissal.FAILING_RECONNECT;
     }
 
     @Override
-    public boolean isReady() {
-        return !closed && unsentBytes.get() < READY_BYTES;
+    public synchronized boolean isReady() {
+        return !isClosed() && unsentBytes < READY_BYTES;
     }
 }

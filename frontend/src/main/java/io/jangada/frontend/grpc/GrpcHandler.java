@@ -3,11 +3,10 @@ package io.jangada.frontend.grpc;
 import io.grpc.Decompressor;
 import io.grpc.DecompressorRegistry;
 import io.grpc.Metadata;
-import io.grpc.ServerMethodDefinition;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.frontend.admission.RequestErrors;
+import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.HttpHandler;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -27,32 +26,24 @@ public final class GrpcHandler implements HttpHandler {
     private static final Http2Headers TOO_MANY_REQUESTS =
             GrpcHeaders.trailersOnly(RequestErrors.TOO_MANY_REQUESTS.getStatus(), new Metadata());
 
-    private final Map<String, ServerMethodDefinition<Object, Object>> methods = new HashMap<>();
+    private final Map<String, ServiceMethod> methods = new HashMap<>();
     private final int messageBytesMax;
     private final AdmissionController admission;
     private final HttpHandler fallback;
 
     /**
-     * @param services the services, including their interceptors
      * @param messageBytesMax the size limit for one request
      * @param fallback serves the requests that are neither gRPC nor for the path of a method
      */
-    @SuppressWarnings("unchecked") // A method's marshaller and handler agree on the types.
     public GrpcHandler(
-            List<ServerServiceDefinition> services,
+            List<ServiceMethod> served,
             int messageBytesMax,
             AdmissionController admission,
             HttpHandler fallback) {
         this.messageBytesMax = messageBytesMax;
         this.admission = admission;
         this.fallback = fallback;
-        for (ServerServiceDefinition service : services) {
-            for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
-                methods.put(
-                        '/' + method.getMethodDescriptor().getFullMethodName(),
-                        (ServerMethodDefinition<Object, Object>) method);
-            }
-        }
+        served.forEach(method -> methods.put('/' + method.name(), method));
     }
 
     public boolean hasMethodAt(String path) {
@@ -61,7 +52,7 @@ public final class GrpcHandler implements HttpHandler {
 
     @Override
     public void handle(HttpExchange exchange) {
-        ServerMethodDefinition<Object, Object> method = methods.get(exchange.target());
+        ServiceMethod method = methods.get(exchange.target());
         boolean isGrpc = GrpcHeaders.isGrpc(exchange.header(HttpHeaderNames.CONTENT_TYPE));
         if (method == null && isGrpc && exchange.isHttp2()) {
             String message = "unknown method %.128s".formatted(exchange.target());
@@ -98,7 +89,7 @@ public final class GrpcHandler implements HttpHandler {
         }
     }
 
-    private void start(HttpExchange exchange, ServerMethodDefinition<Object, Object> method) {
+    private void start(HttpExchange exchange, ServiceMethod method) {
         String encoding = exchange.header(GrpcHeaders.ENCODING);
         Decompressor decompressor = null;
         if (encoding != null && !encoding.isEmpty() && !encoding.equals("identity")) {

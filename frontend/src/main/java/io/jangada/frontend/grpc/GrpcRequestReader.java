@@ -3,6 +3,7 @@ package io.jangada.frontend.grpc;
 import static io.jangada.frontend.grpc.RequestParser.internal;
 
 import io.grpc.Decompressor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.frontend.admission.RequestCost;
 import io.jangada.frontend.admission.RequestErrors;
@@ -62,8 +63,11 @@ final class GrpcRequestReader implements RequestBody.Listener {
         long elementsMax = RequestCost.elementsMax(memory.client().account().totalBytes());
         this.parser =
                 new RequestParser(
-                        call.requestPrototype(), decompressor, messageBytesMax, elementsMax);
-        this.singleRequest = call.getMethodDescriptor().getType().clientSendsOneMessage();
+                        call.method().requestPrototype(),
+                        decompressor,
+                        messageBytesMax,
+                        elementsMax);
+        this.singleRequest = call.method().hasSingleRequest();
         body.setIdle(!singleRequest);
     }
 
@@ -91,7 +95,7 @@ final class GrpcRequestReader implements RequestBody.Listener {
                                 "the client sent a second request to a method that takes one");
             }
         } catch (StatusRuntimeException invalid) {
-            call.abort(invalid.getStatus());
+            abort(invalid.getStatus());
         }
     }
 
@@ -135,7 +139,7 @@ final class GrpcRequestReader implements RequestBody.Listener {
     @Override
     public void onEnd() {
         if (deframer.isInsideMessage()) {
-            call.abort(internal("the request ended in the middle of a message").getStatus());
+            abort(internal("the request ended in the middle of a message").getStatus());
         } else if (state == State.RECEIVED) {
             state = State.AWAITING_DEMAND;
             resume();
@@ -155,13 +159,13 @@ final class GrpcRequestReader implements RequestBody.Listener {
                 body.pause();
             }
         } catch (StatusRuntimeException invalid) {
-            call.abort(invalid.getStatus());
+            abort(invalid.getStatus());
         }
     }
 
     private void onWaitEnded(boolean granted) {
         if (!granted) {
-            call.abort(RequestErrors.NO_MEMORY);
+            abort(RequestErrors.NO_MEMORY);
         } else if (state == State.AWAITING_UPLOAD) {
             startUpload();
         } else if (state == State.AWAITING_PARSE) {
@@ -173,14 +177,14 @@ final class GrpcRequestReader implements RequestBody.Listener {
     private void deliver() {
         if (elements > RequestCost.elementsAffordable(memory, elements)) {
             memory.client().account().reportShortage(MemoryKind.REQUESTS);
-            call.abort(RequestErrors.NO_MEMORY);
+            abort(RequestErrors.NO_MEMORY);
             return;
         }
         Object request;
         try {
             request = parser.parse(Objects.requireNonNull(received));
         } catch (StatusRuntimeException invalid) {
-            call.abort(invalid.getStatus());
+            abort(invalid.getStatus());
             return;
         }
         received = null;
@@ -200,7 +204,7 @@ final class GrpcRequestReader implements RequestBody.Listener {
 
     @Override
     public void onFailed(RequestBody.Failure failure) {
-        call.abort(
+        abort(
                 switch (failure) {
                     case STALLED -> RequestErrors.STALLED;
                     case QUEUE_FULL ->
@@ -208,6 +212,12 @@ final class GrpcRequestReader implements RequestBody.Listener {
                                     ? RequestErrors.NO_MEMORY
                                     : RequestErrors.NO_MEMORY_FOR_STREAM;
                 });
+    }
+
+    /** The service may have closed the call on another thread, and reading must stop at once. */
+    private void abort(Status status) {
+        call.abort(status);
+        close();
     }
 
     /** Stops counting a single request that was delivered: the service has responded to it. */

@@ -44,11 +44,10 @@ final class GrpcResponseWriter {
         return headersSent || finished;
     }
 
-    void writeHeaders(Metadata metadata) {
-        if (!headersSent && !finished) {
-            headersSent = true;
-            exchange.writeHeaders(GrpcHeaders.response(metadata), false);
-        }
+    /** Writes the only message of a response, and its status. */
+    void writeLastMessage(Object message) {
+        writeMessage(message, null);
+        close(Status.OK, new Metadata());
     }
 
     /**
@@ -86,7 +85,8 @@ final class GrpcResponseWriter {
 
     private void ensureHeaders() {
         if (!headersSent) {
-            writeHeaders(new Metadata());
+            headersSent = true;
+            exchange.writeHeaders(GrpcHeaders.RESPONSE, false);
         }
     }
 

@@ -1,6 +1,6 @@
 /**
- * gRPC over the server's HTTP/2 exchanges. Services and interceptors are written against
- * grpc-java's API, and this package is their transport.
+ * gRPC over the server's HTTP/2 exchanges. It uses grpc-java's descriptors and statuses, and none
+ * of its server.
  *
  * <p>Read {@link io.jangada.frontend.grpc.GrpcHandler} (which calls are accepted), then {@code
  * GrpcCall} with its {@code GrpcRequestReader} and {@code GrpcResponseWriter}.

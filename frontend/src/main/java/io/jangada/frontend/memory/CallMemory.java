@@ -19,7 +19,7 @@ public final class CallMemory {
     /** A request or a response that takes no more than this is covered by its call. */
     public static final long INCLUDED_BYTES = 2 << 10;
 
-    /** The stream, the call and its interceptors, with a short request or response. */
+    /** The stream, the exchange and the call, with a short request or response. */
     public static final long CALL_BYTES = (2 << 10) + INCLUDED_BYTES;
 
     /** Like {@link #INCLUDED_BYTES}, for the buffers of an open call that was compacted. */

@@ -1,12 +1,13 @@
 package io.jangada.frontend.streaming;
 
-import io.grpc.ServerCall;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
+import java.util.function.Consumer;
+
 /**
- * Consecutive responses of a stream that are sent in one write. A batch passes the interceptors in
- * the place of a protobuf object.
+ * Consecutive responses of a stream that are sent in one write. A service sends it in the place of
+ * a protobuf object.
  */
 public interface MessageBatch {
     /** Returns the number of messages that end in this batch. */
@@ -24,6 +25,6 @@ public interface MessageBatch {
      */
     ByteBuf encode(ByteBufAllocator allocator);
 
-    /** Sends each response as its own message, for a JSON client. */
-    void sendMessages(ServerCall<?, Object> call);
+    /** Passes each response as its own message, for a JSON client. */
+    void forEachMessage(Consumer<Object> send);
 }

@@ -11,10 +11,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * A response that is encoded piece by piece while the client reads it. It passes the interceptors
- * in the place of the protobuf object, and the transport closes it when it is sent or the client
- * has gone. A call that has ended may drop it, so its creator also closes it when the call ends.
- * Thread-safe.
+ * A response that is encoded piece by piece while the client reads it. A service sends it in the
+ * place of the protobuf object, and the transport closes it when it is sent or the client has gone.
+ * A call that has ended may drop it, so its creator also closes it when the call ends. Thread-safe.
  */
 public final class StreamedMessage implements AutoCloseable {
     /** Below half of G1's smallest region, so that a piece is an ordinary young object. */
@@ -81,7 +80,7 @@ public final class StreamedMessage implements AutoCloseable {
     }
 
     /** Sends this message as the next response of a call whose responses have the layout's type. */
-    @SuppressWarnings("unchecked") // Interceptors and transports do not depend on the type.
+    @SuppressWarnings("unchecked") // Observers and transports do not depend on the type.
     public void sendTo(StreamObserver<?> out) {
         ((StreamObserver<Object>) out).onNext(this);
     }

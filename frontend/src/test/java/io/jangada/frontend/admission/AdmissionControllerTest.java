@@ -53,7 +53,7 @@ class AdmissionControllerTest {
 
     @BeforeEach
     void start() throws InterruptedException {
-        server = TestHttpServer.start(new DeferredKvService().bindService(), admission);
+        server = TestHttpServer.start(TestHttpServer.methodsOf(new DeferredKvService()), admission);
         channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", TestHttpServer.port(server))
                         .usePlaintext()

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
 
 import org.junit.jupiter.api.Test;
 
@@ -13,20 +12,6 @@ final class GrpcHeadersTest {
     void encodesWhatAHeaderCannotContain() {
         assertThat(GrpcHeaders.percentEncode(" a b\r\n100% é "))
                 .isEqualTo("%20a b%0D%0A100%25 %C3%A9%20");
-    }
-
-    @Test
-    void keepsOnlyTheTextKeysThatGrpcAllows() {
-        assertThat(
-                        GrpcHeaders.toMetadata(
-                                        new DefaultHttp2Headers()
-                                                .path("/")
-                                                .add("token", "a")
-                                                .add("a!", "b")
-                                                .add("trace-bin", "AA")
-                                                .add("te", "trailers"))
-                                .keys())
-                .containsExactly("token");
     }
 
     @Test

@@ -43,7 +43,9 @@ final class RequestBackpressureTest {
     private final MemoryAccount account = TestHttpServer.newAccount();
     private final HttpServer server =
             TestHttpServer.start(
-                    new EchoSize().bindService(), new AdmissionController(() -> false), account);
+                    TestHttpServer.methodsOf(new EchoSize()),
+                    new AdmissionController(() -> false),
+                    account);
     private final ManagedChannel channel =
             NettyChannelBuilder.forAddress("127.0.0.1", TestHttpServer.port(server))
                     .usePlaintext()

@@ -17,7 +17,6 @@ import io.jangada.testing.frontend.TestHttpServer;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -40,7 +39,7 @@ final class StartingServerTest {
                 new ConnectionSteering(() -> true, () -> pollsLeft.decrementAndGet() > 0);
         GrpcHandler handler =
                 new GrpcHandler(
-                        List.of(KVGrpc.bindService(new Service())),
+                        TestHttpServer.methodsOf(new Service()),
                         1024,
                         new AdmissionController(() -> false),
                         HttpExchange::reset);

@@ -15,8 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.BooleanSupplier;
 
-/** Collects what one call's line says, and decides whether it gets one. Thread-safe. */
-final class CallAudit implements CallObserver {
+/**
+ * Collects what one call's line says, and writes it when the call's status is decided, if it gets
+ * one. Thread-safe.
+ */
+public final class CallAudit implements CallObserver {
     private static final String OK = "ok";
     private static final String REFUSED = "refused";
     private static final String UNKNOWN = "unknown";
@@ -39,7 +42,10 @@ final class CallAudit implements CallObserver {
     private long deleted = -1;
     private boolean finished;
 
-    CallAudit(
+    /**
+     * @param authEnabled whether a call needs a user
+     */
+    public CallAudit(
             AuditLog log,
             BooleanSupplier authEnabled,
             CallContext context,
@@ -55,7 +61,8 @@ final class CallAudit implements CallObserver {
         }
     }
 
-    synchronized void onRequest(Object message) {
+    @Override
+    public synchronized void onRequest(Object message) {
         if (request == null && method.getType().clientSendsOneMessage()) {
             request = RequestSummary.of(message);
             kind = kind.refine(message);
@@ -65,7 +72,8 @@ final class CallAudit implements CallObserver {
         }
     }
 
-    synchronized void onResponse(Object response) {
+    @Override
+    public synchronized void onResponse(Object response) {
         if (request != null && !responded && !executed && response instanceof Message message) {
             request.addResponse(message);
             FieldDescriptor field = message.getDescriptorForType().findFieldByName("header");
@@ -88,7 +96,7 @@ final class CallAudit implements CallObserver {
     }
 
     @Override
-    public void onAborted(Status status) {
+    public void onClosed(Status status) {
         finish(status);
     }
 

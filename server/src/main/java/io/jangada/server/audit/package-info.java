@@ -1,5 +1,5 @@
 /**
- * The audit log. {@link io.jangada.server.audit.AuditInterceptor} describes the calls and {@link
+ * The audit log. {@link io.jangada.server.audit.CallAudit} describes a call and {@link
  * io.jangada.server.audit.RefusalAuditor} what is refused before a call. {@link
  * io.jangada.server.audit.AuditLog} queues their lines and writes them.
  */

@@ -17,7 +17,7 @@ import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.metrics.DurationHistogram;
-import io.jangada.server.metrics.GrpcMetricsInterceptor;
+import io.jangada.server.metrics.GrpcMetrics;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,7 +37,7 @@ public final class ClusterStateReader {
     private final Sources sources;
     private final RequestExecutor executor;
     private final Replica replica;
-    private final GrpcMetricsInterceptor calls;
+    private final GrpcMetrics calls;
     private final boolean gatewayEnabled;
 
     /**

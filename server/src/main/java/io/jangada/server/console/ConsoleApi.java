@@ -3,13 +3,13 @@ package io.jangada.server.console;
 import com.google.protobuf.Struct;
 
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerMethodDefinition;
 import io.grpc.protobuf.ProtoUtils;
-import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.jangadapb.ActivityGrpc;
 import io.jangada.api.jangadapb.AdminGrpc;
+import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.gateway.JsonGateway;
 import io.jangada.server.etcd.Services;
 
@@ -17,10 +17,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 
 /**
- * The calls that the console's page may make. All of them pass the interceptors of the API, so the
- * same logins, permissions and rate limits apply.
+ * The calls that the console's page may make. All of them pass the checks of the API, so the same
+ * logins, permissions and rate limits apply.
  */
 public final class ConsoleApi {
     /** The calls that are the JSON gateway's own, by their paths below {@code /v3/}. */
@@ -68,16 +69,14 @@ public final class ConsoleApi {
             JsonGateway gateway,
             boolean gatewayEnabled,
             boolean certificateLogin) {
-        Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+        Map<String, ServiceMethod> methods = new HashMap<>();
         ClusterStateReader state = new ClusterStateReader(sources, services, gatewayEnabled);
         methods.put(
-                ConsoleRoutes.API_PATH + "state",
-                services.intercept(ownCall("state", state::read)));
+                ConsoleRoutes.API_PATH + "state", services.guard(ownCall("state", state::read)));
         if (gatewayEnabled) {
             KeyPager pager = new KeyPager(services.executor());
             methods.put(
-                    ConsoleRoutes.API_PATH + "keys",
-                    services.intercept(ownCall("keys", pager::read)));
+                    ConsoleRoutes.API_PATH + "keys", services.guard(ownCall("keys", pager::read)));
             for (String call : GATEWAY_CALLS) {
                 methods.put(
                         ConsoleRoutes.API_PATH + call,
@@ -89,29 +88,22 @@ public final class ConsoleApi {
         return new ConsoleRoutes(gateway.forPaths(methods, certificateLogin));
     }
 
-    private static ServerMethodDefinition<?, ?> find(
-            Services services, MethodDescriptor<?, ?> method) {
-        return services.definitions().stream()
-                .flatMap(service -> service.getMethods().stream())
-                .filter(each ->
-                        each.getMethodDescriptor()
-                                .getFullMethodName()
-                                .equals(method.getFullMethodName()))
+    private static ServiceMethod find(Services services, MethodDescriptor<?, ?> method) {
+        return services.methods().stream()
+                .filter(each -> each.name().equals(method.getFullMethodName()))
                 .findAny()
                 .orElseThrow();
     }
 
     /**
-     * Gives a call of the console the name of its equivalent in the API. The interceptors decide by
-     * that name, so they check and count the two alike.
+     * Gives a call of the console the name of its equivalent in the API. The checks decide by that
+     * name, so they check and count the two alike.
      */
-    private static ServerMethodDefinition<Struct, Struct> ownCall(
-            String name, ServerCalls.UnaryMethod<Struct, Struct> call) {
+    private static ServiceMethod ownCall(
+            String name, BiConsumer<Struct, StreamObserver<Struct>> call) {
         MethodDescriptor<?, ?> equivalent = Objects.requireNonNull(OWN_CALLS.get(name), name);
         MethodDescriptor.Marshaller<Struct> marshaller =
                 ProtoUtils.marshaller(Struct.getDefaultInstance());
-        return ServerMethodDefinition.create(
-                equivalent.toBuilder(marshaller, marshaller).build(),
-                ServerCalls.asyncUnaryCall(call));
+        return ServiceMethod.of(equivalent.toBuilder(marshaller, marshaller).build(), call);
     }
 }

@@ -1,33 +1,24 @@
 package io.jangada.server.etcd;
 
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
-import io.grpc.ServerMethodDefinition;
-import io.grpc.ServerServiceDefinition;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ServiceCall;
+import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.kv.auth.AuthStore;
-import io.jangada.server.audit.AuditInterceptor;
 import io.jangada.server.audit.AuditLog;
+import io.jangada.server.audit.CallAudit;
 import io.jangada.server.config.SecurityConfig;
 import io.jangada.server.config.ServerConfig;
-import io.jangada.server.etcd.activity.ActivityInterceptor;
 import io.jangada.server.etcd.activity.ActivitySampler;
+import io.jangada.server.etcd.activity.CallActivity;
 import io.jangada.server.etcd.maintenance.ReflectionService;
-import io.jangada.server.etcd.rpc.AdminBarrier;
-import io.jangada.server.etcd.rpc.AuthenticationInterceptor;
-import io.jangada.server.etcd.rpc.DeadlineInterceptor;
-import io.jangada.server.etcd.rpc.LearnerGate;
-import io.jangada.server.etcd.rpc.ReadinessGate;
+import io.jangada.server.etcd.rpc.Authenticator;
+import io.jangada.server.etcd.rpc.CallChecks;
+import io.jangada.server.etcd.rpc.MethodPermissions;
 import io.jangada.server.etcd.rpc.RequestExecutor;
-import io.jangada.server.etcd.rpc.RequireLeaderGate;
-import io.jangada.server.etcd.rpc.RootGate;
-import io.jangada.server.etcd.rpc.SessionInterceptor;
-import io.jangada.server.etcd.rpc.StatusLoginGate;
-import io.jangada.server.etcd.rpc.StreamBackpressure;
-import io.jangada.server.etcd.rpc.ThrownStatusInterceptor;
 import io.jangada.server.etcd.rpc.UserRateLimiter;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.metrics.GrpcMetricsInterceptor;
+import io.jangada.server.metrics.GrpcMetrics;
 import io.jangada.server.metrics.PrometheusWriter;
 import io.jangada.server.slowlog.SlowRequestLog;
 
@@ -36,19 +27,19 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A member's gRPC services behind their interceptors. */
+/** A member's methods behind their checks, with the metrics and logs that observe their calls. */
 public final class Services {
-
-    private final List<ServerServiceDefinition> definitions;
-    private final GrpcMetricsInterceptor callCounter;
-    private final List<ServerInterceptor> interceptors;
+    private final List<ServiceMethod> methods;
     private final RequestExecutor executor;
-    private final ReadinessGate readinessGate;
+    private final Supplier<AuthStore> auth;
+    private final CallChecks checks;
+    private final GrpcMetrics callCounter;
     private final @Nullable AuditLog audit;
     private final @Nullable SlowRequestLog slowRequests;
+    private final @Nullable Consumer<ServiceCall> tracer;
 
     public Services(
             ServerConfig config,
@@ -57,79 +48,68 @@ public final class Services {
             AuthTokens tokens,
             ActivitySampler activity,
             @Nullable AuditLog audit,
-            List<ServerServiceDefinition> services,
-            List<ServerInterceptor> outermost) {
+            List<ServiceMethod> bound,
+            @Nullable Consumer<ServiceCall> tracer) {
+        this.executor = executor;
+        this.auth = auth;
         this.audit = audit;
+        this.tracer = tracer;
         slowRequests =
                 config.slowRequests().isEnabled()
                         ? new SlowRequestLog(config.slowRequests())
                         : null;
-        List<ServerServiceDefinition> bound = new ArrayList<>(services);
-        bound.addAll(ReflectionService.of(bound));
-        this.executor = executor;
+        List<ServiceMethod> all = new ArrayList<>(bound);
+        all.addAll(ReflectionService.of(bound));
         callCounter =
-                new GrpcMetricsInterceptor(
-                        bound.stream()
-                                .flatMap(service -> service.getMethods().stream())
-                                .map(ServerMethodDefinition::getMethodDescriptor)
-                                .toList(),
+                new GrpcMetrics(
+                        all.stream().map(ServiceMethod::descriptor).toList(),
                         config.extensiveMetrics());
-        readinessGate = new ReadinessGate(executor.replica());
-        interceptors =
-                new ArrayList<>(withLogs(interceptors(config, auth, tokens, activity), auth));
-        interceptors.addAll(outermost);
-        definitions =
-                bound.stream()
-                        .map(service -> ServerInterceptors.intercept(service, interceptors))
-                        .toList();
-    }
-
-    /** Returns the interceptors. A call passes through them from the last to the first. */
-    private List<ServerInterceptor> interceptors(
-            ServerConfig config,
-            Supplier<AuthStore> auth,
-            AuthTokens tokens,
-            ActivitySampler activity) {
         Replica replica = executor.replica();
         SecurityConfig security = config.security();
-        return List.of(
-                new ThrownStatusInterceptor(),
-                new StreamBackpressure(),
-                new RootGate(auth, security.secure(), replica::hasCaughtUp),
-                new StatusLoginGate(auth, security.statusRequiresLogin(), replica::hasCaughtUp),
-                new UserRateLimiter(auth, config.userRate(), System::nanoTime),
-                new ActivityInterceptor(activity),
-                new AuthenticationInterceptor(
-                        auth,
-                        tokens,
-                        security.commonNameIsUser(),
-                        security.statusRequiresLogin(),
-                        replica::read,
-                        replica.node()::isDiskFull),
-                new AdminBarrier(replica),
-                new LearnerGate(executor),
-                new RequireLeaderGate(replica, Duration.ofMillis(config.electionMillis())),
-                // Earlier, because clients end a watch for good when they hear "no leader".
-                readinessGate,
-                new SessionInterceptor(),
-                new DeadlineInterceptor(),
-                callCounter);
+        checks =
+                new CallChecks(
+                        executor,
+                        Duration.ofMillis(config.electionMillis()),
+                        new Authenticator(
+                                auth,
+                                tokens,
+                                security.commonNameIsUser(),
+                                security.statusRequiresLogin(),
+                                replica.node()::isDiskFull),
+                        new MethodPermissions(
+                                auth,
+                                security.secure(),
+                                security.statusRequiresLogin(),
+                                replica::hasCaughtUp),
+                        new UserRateLimiter(auth, config.userRate(), System::nanoTime),
+                        call -> CallActivity.count(activity, call));
+        methods = all.stream().map(this::guard).toList();
     }
 
     /**
-     * The logs come first, so that they see every refusal. A log that is off adds no interceptor.
+     * Returns {@code method} checked and counted as the method of the same name, which must exist.
      */
-    private List<ServerInterceptor> withLogs(
-            List<ServerInterceptor> gates, Supplier<AuthStore> auth) {
-        List<ServerInterceptor> all = new ArrayList<>(gates);
-        if (slowRequests != null) {
-            all.addFirst(slowRequests.atService());
-            all.add(slowRequests);
-        }
-        if (audit != null) {
-            all.add(new AuditInterceptor(audit, () -> auth.get().isEnabled()));
-        }
-        return List.copyOf(all);
+    public ServiceMethod guard(ServiceMethod method) {
+        Consumer<CallContext> count = callCounter.counterOf(method.descriptor());
+        return checks.guard(
+                method,
+                call -> {
+                    count.accept(call);
+                    if (tracer != null) {
+                        tracer.accept(call);
+                    }
+                    if (audit != null) {
+                        call.observe(
+                                new CallAudit(
+                                        audit,
+                                        () -> auth.get().isEnabled(),
+                                        call,
+                                        method.descriptor()));
+                    }
+                    if (slowRequests != null) {
+                        slowRequests.time(call, method.descriptor());
+                    }
+                });
     }
 
     /** Returns null if the member has no audit log. */
@@ -148,32 +128,21 @@ public final class Services {
     }
 
     /** Returns the metrics of all calls. */
-    public GrpcMetricsInterceptor callCounter() {
+    public GrpcMetrics callCounter() {
         return callCounter;
     }
 
-    /** See {@link ReadinessGate#reviewOpenCalls}. */
+    /** See {@link CallChecks#reviewOpenCalls}. */
     public void reviewOpenCalls() {
-        readinessGate.reviewOpenCalls();
+        checks.reviewOpenCalls();
     }
 
     public RequestExecutor executor() {
         return executor;
     }
 
-    /**
-     * Returns {@code method} behind the interceptors of the services. They treat it as the method
-     * of the same name, which must exist.
-     */
-    public ServerMethodDefinition<?, ?> intercept(ServerMethodDefinition<?, ?> method) {
-        String service = Objects.requireNonNull(method.getMethodDescriptor().getServiceName());
-        ServerServiceDefinition alone =
-                ServerServiceDefinition.builder(service).addMethod(method).build();
-        return ServerInterceptors.intercept(alone, interceptors).getMethods().iterator().next();
-    }
-
-    /** Returns the services behind their interceptors. */
-    public List<ServerServiceDefinition> definitions() {
-        return definitions;
+    /** Returns the methods behind their checks. */
+    public List<ServiceMethod> methods() {
+        return methods;
     }
 }

@@ -2,8 +2,8 @@
  * The etcd v3 services over gRPC.
  *
  * <p>Start with {@link io.jangada.server.etcd.Services}, which assembles the services and their
- * interceptors. The services are in the sub-packages {@code kv}, {@code watch}, {@code lease},
- * {@code lock}, {@code auth}, {@code session}, {@code cluster} and {@code maintenance}.
+ * checks. The services are in the sub-packages {@code kv}, {@code watch}, {@code lease}, {@code
+ * lock}, {@code auth}, {@code session}, {@code cluster} and {@code maintenance}.
  *
  * <p>In {@link io.jangada.server.etcd.rpc}, {@code RequestExecutor} checks, proposes or reads, and
  * responds, and {@code CallContext} gives it a call's threads. {@code RequestMapper} and {@code

@@ -1,10 +1,10 @@
 package io.jangada.server.member;
 
-import io.grpc.ServerMethodDefinition;
 import io.jangada.frontend.ClientFrontend;
 import io.jangada.frontend.CorsPolicy;
 import io.jangada.frontend.Router;
 import io.jangada.frontend.admission.AdmissionController;
+import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.gateway.JsonGateway;
 import io.jangada.frontend.grpc.GrpcHandler;
 import io.jangada.frontend.http.ConnectionSteering;
@@ -49,7 +49,7 @@ final class ClientRoutes {
             Map<String, RouteHandler> healthEndpoints,
             ClusterStateReader.Sources consoleSources)
             throws StartupException {
-        JsonGateway gateway = new JsonGateway(services.definitions(), config.receiveBytesMax());
+        JsonGateway gateway = new JsonGateway(services.methods(), config.receiveBytesMax());
         RouteHandler console =
                 config.http().consoleEnabled()
                         ? ConsoleApi.routes(
@@ -63,7 +63,7 @@ final class ClientRoutes {
         List<MemberUrl> httpUrls = config.http().urls();
         GrpcHandler grpc =
                 new GrpcHandler(
-                        services.definitions(),
+                        services.methods(),
                         config.receiveBytesMax(),
                         admission,
                         httpUrls.isEmpty() ? http : new Router(Map.of()));
@@ -116,12 +116,12 @@ final class ClientRoutes {
             return path.substring(1);
         }
         String consoleApi = ConsoleRoutes.PATH + "/api/";
-        ServerMethodDefinition<?, ?> method =
+        ServiceMethod method =
                 gateway.methodAt(
                         path.startsWith(consoleApi)
                                 ? "/v3/" + path.substring(consoleApi.length())
                                 : path);
-        return method == null ? null : method.getMethodDescriptor().getFullMethodName();
+        return method == null ? null : method.name();
     }
 
     /**

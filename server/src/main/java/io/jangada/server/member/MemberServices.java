@@ -1,20 +1,11 @@
 package io.jangada.server.member;
 
-import io.grpc.ServerServiceDefinition;
-import io.jangada.api.etcdserverpb.KVGrpc;
-import io.jangada.api.etcdserverpb.LeaseGrpc;
-import io.jangada.api.etcdserverpb.WatchGrpc;
-import io.jangada.api.jangadapb.ActivityGrpc;
-import io.jangada.api.jangadapb.AdminGrpc;
-import io.jangada.api.jangadapb.KeysGrpc;
-import io.jangada.api.jangadapb.SessionGrpc;
-import io.jangada.api.v3electionpb.ElectionGrpc;
-import io.jangada.api.v3lockpb.LockGrpc;
 import io.jangada.backup.archive.BackupStatus;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.embedded.internal.stopcheck.StopCheck;
 import io.jangada.frontend.ClientFrontend;
 import io.jangada.frontend.admission.AdmissionController;
+import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.StateMemory;
@@ -32,6 +23,7 @@ import io.jangada.server.config.StartupException;
 import io.jangada.server.console.ClusterStateReader;
 import io.jangada.server.console.PeerReports;
 import io.jangada.server.datadir.ServerDirectory;
+import io.jangada.server.etcd.ServiceMethods;
 import io.jangada.server.etcd.Services;
 import io.jangada.server.etcd.activity.ActivitySampler;
 import io.jangada.server.etcd.activity.ActivityService;
@@ -81,6 +73,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** etcd's services on a running node, with the frontend that offers them to clients. */
 final class MemberServices implements AutoCloseable {
@@ -204,31 +197,39 @@ final class MemberServices implements AutoCloseable {
                 new ServiceLimits(config.receiveBytesMax(), config.watchProgressInterval());
         Path storeDir = config.dataDir().resolve(ServerDirectory.STORE);
         ActivitySampler activity = new ActivitySampler(memory, state.clock::now);
-        List<ServerServiceDefinition> all =
-                List.of(
-                        KVGrpc.bindService(new KvService(executor, machine.compactionProgress())),
-                        new MaintenanceService(
-                                        executor,
-                                        stopAdvisor,
-                                        config.backupFormat(),
-                                        config.dataDir(),
-                                        storeDir)
-                                .withBackupFormats(),
-                        cluster.bindService(),
-                        AdminGrpc.bindService(
-                                new ReadmissionService(executor, cluster, host.bootGuard())),
-                        WatchGrpc.bindService(
-                                new WatchService(executor, state.watches, limits, activity)),
-                        LeaseGrpc.bindService(new LeaseService(executor, leaseRenewals)),
-                        LockGrpc.bindService(new EtcdLockService(executor, state.watches, claims)),
-                        ElectionGrpc.bindService(
-                                new ElectionService(executor, state.watches, claims)),
-                        new AuthService(executor, auth, state.tokens, config.bcryptCost())
-                                .bindService(),
-                        SessionGrpc.bindService(new SessionService(executor)),
-                        KeysGrpc.bindService(new KeysService(executor)),
-                        ActivityGrpc.bindService(new ActivityService(executor, activity)),
-                        health.bindService());
+        List<ServiceMethod> all =
+                Stream.of(
+                                ServiceMethods.kv(
+                                        new KvService(executor, machine.compactionProgress())),
+                                ServiceMethods.maintenance(
+                                        new MaintenanceService(
+                                                executor,
+                                                stopAdvisor,
+                                                config.backupFormat(),
+                                                config.dataDir(),
+                                                storeDir)),
+                                ServiceMethods.cluster(cluster),
+                                ServiceMethods.admin(
+                                        new ReadmissionService(
+                                                executor, cluster, host.bootGuard())),
+                                ServiceMethods.watch(
+                                        new WatchService(
+                                                executor, state.watches, limits, activity)),
+                                ServiceMethods.lease(new LeaseService(executor, leaseRenewals)),
+                                ServiceMethods.lock(
+                                        new EtcdLockService(executor, state.watches, claims)),
+                                ServiceMethods.election(
+                                        new ElectionService(executor, state.watches, claims)),
+                                ServiceMethods.auth(
+                                        new AuthService(
+                                                executor, auth, state.tokens, config.bcryptCost())),
+                                ServiceMethods.session(new SessionService(executor)),
+                                ServiceMethods.keys(new KeysService(executor)),
+                                ServiceMethods.activity(new ActivityService(executor, activity)),
+                                ServiceMethods.health(health))
+                        .flatMap(List::stream)
+                        .toList();
+
         return new Services(
                 config,
                 executor,
@@ -237,7 +238,7 @@ final class MemberServices implements AutoCloseable {
                 activity,
                 audit,
                 all,
-                tracing == null ? List.of() : List.of(tracing.interceptor()));
+                tracing == null ? null : tracing.tracer());
     }
 
     private MemberMetrics metrics(

@@ -2,6 +2,8 @@ package io.jangada.server.metrics;
 
 import static io.jangada.server.metrics.PrometheusWriter.labels;
 
+import io.netty.util.AsciiString;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.TreeMap;
@@ -16,25 +18,28 @@ final class ClientVersionCounters {
     static final int VERSIONS_MAX = 32;
     static final int LENGTH_MAX = 32;
 
+    private static final AsciiString UNKNOWN = AsciiString.cached("unknown");
+    private static final AsciiString OTHER = AsciiString.cached("other");
+
     private static final class Requests {
         private final LongAdder unary = new LongAdder();
         private final LongAdder streams = new LongAdder();
     }
 
-    private final ConcurrentHashMap<String, Requests> versions = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<AsciiString, Requests> versions = new ConcurrentHashMap<>();
 
-    void count(@Nullable String version, boolean unary) {
-        Requests requests = requests(version == null ? "unknown" : version);
+    void count(@Nullable AsciiString version, boolean unary) {
+        Requests requests = requests(version == null ? UNKNOWN : version);
         (unary ? requests.unary : requests.streams).increment();
     }
 
-    private Requests requests(String version) {
+    private Requests requests(AsciiString version) {
         Requests known = versions.get(version);
         if (known != null) {
             return known;
         }
         boolean room = versions.size() < VERSIONS_MAX && version.length() <= LENGTH_MAX;
-        return versions.computeIfAbsent(room ? version : "other", _ -> new Requests());
+        return versions.computeIfAbsent(room ? version : OTHER, _ -> new Requests());
     }
 
     void write(PrometheusWriter out) {
@@ -48,7 +53,8 @@ final class ClientVersionCounters {
                 });
     }
 
-    private static void write(String version, String type, LongAdder count, PrometheusWriter out) {
-        out.sample(labels("client_api_version", version, "type", type), count.sum());
+    private static void write(
+            AsciiString version, String type, LongAdder count, PrometheusWriter out) {
+        out.sample(labels("client_api_version", version.toString(), "type", type), count.sum());
     }
 }

@@ -6,6 +6,8 @@ import com.google.common.base.CaseFormat;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.jangada.frontend.call.CallObserver;
+import io.jangada.frontend.streaming.MessageBatch;
 
 import java.util.EnumMap;
 import java.util.Objects;
@@ -13,7 +15,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The call and message counters of one gRPC method. */
-final class GrpcMethodCounters {
+final class GrpcMethodCounters implements CallObserver {
     private static final Set<String> KEY_VALUE_METHODS =
             Set.of(
                     "etcdserverpb.KV/Range",
@@ -26,6 +28,8 @@ final class GrpcMethodCounters {
     final LongAdder started = new LongAdder();
     final LongAdder received = new LongAdder();
     final LongAdder sent = new LongAdder();
+    final LongAdder bytesReceived = new LongAdder();
+    final LongAdder bytesSent = new LongAdder();
 
     /** Uses the default buckets of Prometheus, as etcd does. */
     final DurationHistogram latency =
@@ -58,8 +62,21 @@ final class GrpcMethodCounters {
         };
     }
 
-    void recordHandled(Status.Code code) {
-        Objects.requireNonNull(handled.get(code)).increment();
+    @Override
+    public void onRequest(Object request) {
+        received.increment();
+        bytesReceived.add(CallObserver.bytesOf(request));
+    }
+
+    @Override
+    public void onResponse(Object response) {
+        sent.add(response instanceof MessageBatch batch ? batch.messages() : 1);
+        bytesSent.add(CallObserver.bytesOf(response));
+    }
+
+    @Override
+    public void onClosed(Status status) {
+        Objects.requireNonNull(handled.get(status.getCode())).increment();
     }
 
     /** Writes every status code, even at zero, because a rate needs an initial sample. */

@@ -4,9 +4,8 @@
  * <ol>
  *   <li>{@link PrometheusWriter} writes the text format, and {@link DurationHistogram} records
  *       durations.
- *   <li>{@link GrpcMetricsInterceptor} intercepts the gRPC services. It keeps {@code
- *       GrpcMethodCounters} for each method, and {@code ClientVersionCounters} by the client's API
- *       version.
+ *   <li>{@link GrpcMetrics} counts the calls. It keeps {@code GrpcMethodCounters} for each method,
+ *       and {@code ClientVersionCounters} by the client's API version.
  * </ol>
  */
 @NullMarked

@@ -1,14 +1,9 @@
 package io.jangada.server.slowlog;
 
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.CallObserver;
 import io.jangada.frontend.call.RequestTimer;
 import io.jangada.frontend.log.UserText;
 import io.jangada.node.internal.log.LogLimiter;
@@ -33,9 +28,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Times each unary call from its headers until the socket has taken its response, and logs the slow
- * ones. It must precede the interceptors that hold calls back. Thread-safe.
+ * ones. Thread-safe.
  */
-public final class SlowRequestLog implements ServerInterceptor {
+public final class SlowRequestLog {
     private static final System.Logger LOG = System.getLogger(SlowRequestLog.class.getName());
 
     static final int LINES_PER_WINDOW = 5;
@@ -73,63 +68,36 @@ public final class SlowRequestLog implements ServerInterceptor {
                 && !UNTIMED.contains(method.getFullMethodName());
     }
 
-    @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        if (!isTimed(call.getMethodDescriptor())) {
-            return next.startCall(call, metadata);
+    /** Times a call from now on, if its method is one that should not wait. */
+    public void time(CallContext call, MethodDescriptor<?, ?> method) {
+        if (isTimed(method)) {
+            new TimedCall(call, method.getFullMethodName()).start();
         }
-        TimedCall<Q, A> timed = new TimedCall<>(call, CallContext.current());
-        timed.start();
-        return new SimpleForwardingServerCallListener<>(next.startCall(timed, metadata)) {
-            @Override
-            public void onMessage(Q request) {
-                timed.onRequest(request);
-                super.onMessage(request);
-            }
-        };
     }
 
-    /**
-     * Returns the interceptor that must be the last before the services. It ends a call's first
-     * wait.
-     */
-    public ServerInterceptor atService() {
-        return new ServerInterceptor() {
-            @Override
-            public <Q, A> ServerCall.Listener<Q> interceptCall(
-                    ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-                CallContext context = CallContext.current();
-                return new SimpleForwardingServerCallListener<>(next.startCall(call, metadata)) {
-                    @Override
-                    public void onHalfClose() {
-                        context.enter(Phase.APPLY);
-                        super.onHalfClose();
-                    }
-                };
-            }
-        };
-    }
-
-    private final class TimedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    private final class TimedCall implements CallObserver {
         private final CallContext context;
+        private final String method;
+
         private volatile Status.Code code = Status.Code.CANCELLED;
 
         // Owned by the event loop.
         private RequestTimer timer = new RequestTimer(nanoClock);
         private @Nullable RequestSummary request;
 
-        TimedCall(ServerCall<Q, A> call, CallContext context) {
-            super(call);
+        TimedCall(CallContext context, String method) {
+            this.method = method;
             this.context = context;
         }
 
         void start() {
             context.setTimer(timer);
+            context.observe(this);
             context.whenEnded(this::onEnded);
         }
 
-        void onRequest(Object message) {
+        @Override
+        public void onRequest(Object message) {
             // A client may open a WebSocket long before it has a request.
             if (request == null && context.transport().equals("websocket")) {
                 timer = new RequestTimer(nanoClock);
@@ -139,10 +107,11 @@ public final class SlowRequestLog implements ServerInterceptor {
         }
 
         @Override
-        public void close(Status status, Metadata trailers) {
+        public void onClosed(Status status) {
             code = status.getCode();
-            context.enter(Phase.SENDING);
-            super.close(status, trailers);
+            if (code != Status.Code.CANCELLED) {
+                context.enter(Phase.SENDING);
+            }
         }
 
         private void onEnded() {
@@ -160,7 +129,7 @@ public final class SlowRequestLog implements ServerInterceptor {
         private String describe() {
             StringBuilder line =
                     new StringBuilder("slow request: ")
-                            .append(getMethodDescriptor().getFullMethodName())
+                            .append(method)
                             .append(" took ")
                             .append(describePhases(timer))
                             .append("; code ")

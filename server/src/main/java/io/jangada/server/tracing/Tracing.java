@@ -1,8 +1,8 @@
 package io.jangada.server.tracing;
 
 import io.grpc.ManagedChannel;
-import io.grpc.ServerInterceptor;
 import io.grpc.netty.NettyChannelBuilder;
+import io.jangada.frontend.call.ServiceCall;
 import io.jangada.server.config.TracingConfig;
 import io.opentelemetry.exporter.otlp.trace.OtlpGrpcSpanExporter;
 import io.opentelemetry.sdk.resources.Resource;
@@ -15,6 +15,7 @@ import io.opentelemetry.sdk.trace.samplers.Sampler;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Samples spans and exports them with OTLP over gRPC. A call only adds its span to a queue, which
@@ -76,9 +77,9 @@ public final class Tracing implements AutoCloseable {
         return resource.build();
     }
 
-    /** Returns the interceptor that records calls. It must be the first that a call passes. */
-    public ServerInterceptor interceptor() {
-        return new TracingInterceptor(provider.get("io.jangada.server"));
+    /** Returns what records a call, from now until its status. */
+    public Consumer<ServiceCall> tracer() {
+        return new CallTracer(provider.get("io.jangada.server"));
     }
 
     /** Waits up to a second for the export of the queued spans. */

@@ -24,6 +24,7 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.client.Client;
+import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
 import io.jangada.server.config.StartupException;
@@ -158,11 +159,7 @@ final class AuditedMemberTest {
     @Test
     void recordsChangesOnEveryTransportAndClassifiesEveryMethod() throws Exception {
         try (TestMember member = start()) {
-            assertThat(
-                            member.services().definitions().stream()
-                                    .flatMap(service -> service.getMethods().stream())
-                                    .map(method ->
-                                            method.getMethodDescriptor().getFullMethodName()))
+            assertThat(member.services().methods().stream().map(ServiceMethod::name))
                     .as("the methods that MethodKind must list")
                     .isNotEmpty()
                     .allMatch(MethodKind::isClassified);
@@ -196,7 +193,7 @@ final class AuditedMemberTest {
                             .getID();
             awaitLine("LeaseGrant", "'lease':'" + Long.toHexString(lease), "'ttl':600");
 
-            // This response is streamed, and so has no header that an interceptor could read.
+            // This response is streamed, and so has no header that an observer could read.
             kv.put(put("e").toBuilder().setValue(ByteString.copyFrom(new byte[1 << 20])).build());
             revision =
                     kv.deleteRange(
@@ -303,7 +300,7 @@ final class AuditedMemberTest {
     }
 
     @Test
-    void recordsRefusalsBeforeTheInterceptors() throws Exception {
+    void recordsRefusalsBeforeTheChecks() throws Exception {
         try (TestMember member = start("--max-request-bytes=1000")) {
             call(
                     member,

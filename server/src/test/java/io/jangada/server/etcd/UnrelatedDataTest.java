@@ -122,10 +122,8 @@ final class UnrelatedDataTest {
         channel =
                 ClientInterceptors.intercept(
                         member.channel(), MetadataUtils.newAttachHeadersInterceptor(headers));
-        for (var service : member.services().definitions()) {
-            for (var method : service.getServiceDescriptor().getMethods()) {
-                methods.put(method.getFullMethodName().replaceAll(".*[.]", ""), method);
-            }
+        for (var method : member.services().methods()) {
+            methods.put(method.name().replaceAll(".*[.]", ""), method.descriptor());
         }
     }
 

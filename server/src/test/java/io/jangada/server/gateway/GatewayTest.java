@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.ProtoUtils;
-import io.grpc.stub.ServerCalls;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.http.HttpServer;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.frontend.TestHttpServer;
@@ -254,16 +253,15 @@ final class GatewayTest {
                                 KVGrpc.getRangeMethod().getRequestMarshaller(),
                                 ProtoUtils.marshaller((Message) RangeResponse.getDefaultInstance()))
                         .build();
-        ServerServiceDefinition service =
-                ServerServiceDefinition.builder("etcdserverpb.KV")
-                        .addMethod(
-                                range,
-                                ServerCalls.asyncUnaryCall((_, out) -> {
-                                    out.onNext(huge);
-                                    out.onCompleted();
-                                }))
-                        .build();
-        try (HttpServer server = TestHttpServer.start(service)) {
+        ServiceMethod method =
+                ServiceMethod.of(
+                        range,
+                        (_, out) -> {
+                            out.onNext(huge);
+                            out.onCompleted();
+                        });
+        try (HttpServer server = TestHttpServer.start(List.of(method))) {
+
             URI at = URI.create("http://127.0.0.1:" + TestHttpServer.port(server) + "/v3/kv/range");
             HttpResponse<String> response = send(HttpRequest.newBuilder(at), "{}");
             assertThat(response.statusCode()).isEqualTo(429);

@@ -2,6 +2,8 @@ package io.jangada.server.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.util.AsciiString;
+
 import org.junit.jupiter.api.Test;
 
 /** Clients cannot fill the memory with the API versions that they report. */
@@ -17,9 +19,9 @@ final class ClientVersionCountersTest {
     @Test
     void countsVersionsBeyondTheLimitAsOther() {
         for (int i = 0; i < 10 * ClientVersionCounters.VERSIONS_MAX; i++) {
-            versions.count("3." + i, true);
+            versions.count(AsciiString.of("3." + i), true);
         }
-        versions.count("3.1", false);
+        versions.count(AsciiString.of("3.1"), false);
         assertThat(text().lines())
                 .contains(
                         "etcd_server_client_requests_total{client_api_version=\"3.1\",type=\"stream\"}"
@@ -34,8 +36,8 @@ final class ClientVersionCountersTest {
 
     @Test
     void dropsLongVersionsAndEscapesTheRest() {
-        versions.count("x".repeat(ClientVersionCounters.LENGTH_MAX + 1), true);
-        versions.count("a\"b\\c\nd", true);
+        versions.count(AsciiString.of("x".repeat(ClientVersionCounters.LENGTH_MAX + 1)), true);
+        versions.count(AsciiString.of("a\"b\\c\nd"), true);
         versions.count(null, true);
         assertThat(text())
                 .contains("{client_api_version=\"other\",type=\"unary\"} 1\n")

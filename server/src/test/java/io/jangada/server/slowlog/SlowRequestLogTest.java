@@ -9,14 +9,9 @@ import ch.qos.logback.core.AppenderBase;
 
 import com.google.protobuf.ByteString;
 
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
-import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.memory.CallMemory;
@@ -30,6 +25,7 @@ import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.Http2Headers;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -40,7 +36,6 @@ import java.math.BigDecimal;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +85,11 @@ final class SlowRequestLogTest {
         }
 
         @Override
+        public Http2Headers headers() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public InetAddress clientAddress() {
             return InetAddress.getLoopbackAddress();
         }
@@ -110,30 +110,6 @@ final class SlowRequestLogTest {
         }
     }
 
-    private static final class Transport extends ServerCall<PutRequest, PutResponse> {
-        @Override
-        public void request(int messages) {}
-
-        @Override
-        public void sendHeaders(Metadata headers) {}
-
-        @Override
-        public void sendMessage(PutResponse message) {}
-
-        @Override
-        public void close(Status status, Metadata trailers) {}
-
-        @Override
-        public boolean isCancelled() {
-            return false;
-        }
-
-        @Override
-        public MethodDescriptor<PutRequest, PutResponse> getMethodDescriptor() {
-            return KVGrpc.getPutMethod();
-        }
-    }
-
     private SlowRequestLog newLog(long totalMillis, long applyMillis) {
         return new SlowRequestLog(
                 new SlowRequestConfig(
@@ -149,14 +125,9 @@ final class SlowRequestLogTest {
     /** Waits 1 ms in each of two queues, 3 ms for the disk and 4 ms for the quorum. */
     private void put(SlowRequestLog log, long applyMillis, long sendingMillis) {
         Call call = new Call();
-        List<ServerCall<PutRequest, PutResponse>> started = new ArrayList<>();
-        ServerCallHandler<PutRequest, PutResponse> service =
-                (timed, _) -> {
-                    started.add(timed);
-                    return new ServerCall.Listener<>() {};
-                };
-        call.runInContext(
-                () -> log.interceptCall(new Transport(), new Metadata(), service).onMessage(PUT));
+        log.time(call, KVGrpc.getPutMethod());
+        call.observer().onRequest(PUT);
+
         pass(1);
         call.enter(Phase.DISK);
         pass(3);
@@ -164,7 +135,7 @@ final class SlowRequestLogTest {
         pass(4);
         call.enter(Phase.APPLY);
         pass(applyMillis);
-        call.execute(() -> started.getFirst().close(Status.OK, new Metadata()));
+        call.execute(() -> call.observer().onClosed(Status.OK));
         pass(1);
         loop.runPendingTasks();
         call.enter(Phase.APPLY); // A late event of the node.

@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
 import io.grpc.ManagedChannel;
-import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
@@ -20,7 +19,6 @@ import io.jangada.frontend.http.HttpServer;
 import io.jangada.frontend.streaming.JsonEncoding;
 import io.jangada.frontend.streaming.MessageLayout;
 import io.jangada.frontend.streaming.StreamedMessage;
-import io.jangada.server.etcd.rpc.DeadlineInterceptor;
 import io.jangada.testing.frontend.TestHttpServer;
 
 import org.junit.jupiter.api.AfterAll;
@@ -68,7 +66,13 @@ final class StreamedMessageTest {
     static void startServer() {
         server =
                 TestHttpServer.start(
-                        ServerInterceptors.intercept(new PairService(), new DeadlineInterceptor()));
+                        TestHttpServer.methodsOf(new PairService()).stream()
+                                .map(method ->
+                                        method.withChecks(call -> {
+                                            call.startDeadline();
+                                            call.serve();
+                                        }))
+                                .toList());
     }
 
     @AfterAll

@@ -4,6 +4,8 @@ import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.http.EventLoops;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.testing.frontend.TestHttpServer;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Headers;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ import javax.net.ssl.SSLSession;
 public final class FakeCallContext extends CallContext {
     private @Nullable CallMemory callMemory;
     private final ScheduledExecutorService loop;
+    private final Http2Headers headers = new DefaultHttp2Headers();
 
     public FakeCallContext() {
         this(EventLoops.connections().next());
@@ -44,6 +47,11 @@ public final class FakeCallContext extends CallContext {
                             TestHttpServer.newAccount().newClient(), eventLoop(), 0, () -> false);
         }
         return callMemory;
+    }
+
+    @Override
+    public Http2Headers headers() {
+        return headers;
     }
 
     @Override

@@ -1,7 +1,8 @@
 package io.jangada.testing.frontend;
 
-import io.grpc.ServerServiceDefinition;
+import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.frontend.admission.AdmissionController;
+import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.gateway.JsonGateway;
 import io.jangada.frontend.grpc.GrpcHandler;
 import io.jangada.frontend.http.ConnectionSteering;
@@ -26,9 +27,20 @@ public final class TestHttpServer {
 
     private TestHttpServer() {}
 
-    /** Serves {@code service} as gRPC and as JSON. */
-    public static HttpServer start(ServerServiceDefinition service, AdmissionController admission) {
-        return start(service, admission, newAccount());
+    /** Returns the methods of {@code service}, without any checks. */
+    public static List<ServiceMethod> methodsOf(KVGrpc.AsyncService service) {
+        return List.of(
+                ServiceMethod.of(KVGrpc.getRangeMethod(), service::range),
+                ServiceMethod.of(KVGrpc.getRangeStreamMethod(), service::rangeStream),
+                ServiceMethod.of(KVGrpc.getPutMethod(), service::put),
+                ServiceMethod.of(KVGrpc.getDeleteRangeMethod(), service::deleteRange),
+                ServiceMethod.of(KVGrpc.getTxnMethod(), service::txn),
+                ServiceMethod.of(KVGrpc.getCompactMethod(), service::compact));
+    }
+
+    /** Serves {@code methods} as gRPC and as JSON. */
+    public static HttpServer start(List<ServiceMethod> methods, AdmissionController admission) {
+        return start(methods, admission, newAccount());
     }
 
     /** Returns an account of the default budget's size. */
@@ -37,9 +49,9 @@ public final class TestHttpServer {
     }
 
     public static HttpServer start(
-            ServerServiceDefinition service, AdmissionController admission, MemoryAccount account) {
-        List<ServerServiceDefinition> services = List.of(service);
-        RouteHandler json = new JsonGateway(services, MESSAGE_BYTES_MAX).withWebSockets();
+            List<ServiceMethod> methods, AdmissionController admission, MemoryAccount account) {
+
+        RouteHandler json = new JsonGateway(methods, MESSAGE_BYTES_MAX).withWebSockets();
         HttpHandler fallback =
                 exchange ->
                         json.handle(
@@ -49,11 +61,11 @@ public final class TestHttpServer {
                 new HttpServer.Settings(
                         1000, Integer.MAX_VALUE, Duration.ZERO, ConnectionSteering.NONE),
                 account,
-                new GrpcHandler(services, MESSAGE_BYTES_MAX, admission, fallback));
+                new GrpcHandler(methods, MESSAGE_BYTES_MAX, admission, fallback));
     }
 
-    public static HttpServer start(ServerServiceDefinition service) {
-        return start(service, new AdmissionController(() -> false));
+    public static HttpServer start(List<ServiceMethod> methods) {
+        return start(methods, new AdmissionController(() -> false));
     }
 
     public static HttpServer start(HttpServer.Settings settings, HttpHandler handler) {

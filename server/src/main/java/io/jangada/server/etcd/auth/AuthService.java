@@ -60,7 +60,7 @@ import java.util.function.Supplier;
  * etcd's Auth service: users, roles and permissions. Passwords are hashed before they are written
  * to the log.
  */
-public final class AuthService extends AuthGrpc.AuthImplBase {
+public final class AuthService implements AuthGrpc.AsyncService {
     private final RequestExecutor executor;
     private final Supplier<AuthStore> auth;
     private final PasswordHasher passwords;

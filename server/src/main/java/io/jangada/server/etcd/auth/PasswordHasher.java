@@ -7,9 +7,9 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ResponseStream;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
@@ -105,7 +105,7 @@ final class PasswordHasher {
         Runnable task =
                 () -> {
                     try {
-                        if (!((ServerCallStreamObserver<?>) out).isCancelled()) {
+                        if (!((ResponseStream<?>) out).isCancelled()) {
                             work.run();
                         }
                     } catch (StatusRuntimeException refused) {

@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /** etcd's Cluster service: lists, adds, removes, updates and promotes members. */
-public final class ClusterService extends ClusterGrpc.ClusterImplBase {
+public final class ClusterService implements ClusterGrpc.AsyncService {
     private final RequestExecutor executor;
     private final MemberView memberView;
     private final MemberChangeExecutor memberChanges;

@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.CompactionRequest;
 import io.jangada.api.etcdserverpb.CompactionResponse;
@@ -19,6 +18,7 @@ import io.jangada.api.etcdserverpb.RangeStreamResponse;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ResponseStream;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Operation;
@@ -79,8 +79,7 @@ public record KvService(RequestExecutor executor, CompactionProgress compactions
             throw unimplemented("RangeStream does not support revision filters");
         }
         RangeStream stream =
-                new RangeStream(
-                        executor, range, (ServerCallStreamObserver<RangeStreamResponse>) out);
+                new RangeStream(executor, range, (ResponseStream<RangeStreamResponse>) out);
         if (request.getSerializable()) {
             stream.start();
         } else {

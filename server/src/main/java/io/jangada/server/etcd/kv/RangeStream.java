@@ -1,9 +1,9 @@
 package io.jangada.server.etcd.kv;
 
-import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RangeStreamResponse;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.streaming.MessageLayout;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Key;
@@ -40,7 +40,7 @@ final class RangeStream {
 
     private final RequestExecutor executor;
     private final Range range;
-    private final ServerCallStreamObserver<RangeStreamResponse> out;
+    private final ResponseStream<RangeStreamResponse> out;
     private final CallContext call = CallContext.current();
 
     private final ResponseReservation reservation;
@@ -62,10 +62,7 @@ final class RangeStream {
     /**
      * @param range a range in key order, without filters
      */
-    RangeStream(
-            RequestExecutor executor,
-            Range range,
-            ServerCallStreamObserver<RangeStreamResponse> out) {
+    RangeStream(RequestExecutor executor, Range range, ResponseStream<RangeStreamResponse> out) {
         this.executor = executor;
         this.range = range;
         this.out = out;

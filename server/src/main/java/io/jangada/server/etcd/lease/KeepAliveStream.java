@@ -1,11 +1,11 @@
 package io.jangada.server.etcd.lease;
 
 import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.LeaseKeepAliveRequest;
 import io.jangada.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.Reservation;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Store;
@@ -44,7 +44,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     private final RequestExecutor executor;
     private final LeaseRenewalBatcher renewals;
-    private final ServerCallStreamObserver<LeaseKeepAliveResponse> out;
+    private final ResponseStream<LeaseKeepAliveResponse> out;
     private final CallContext call;
     private final Runnable stop;
 
@@ -71,7 +71,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             StreamObserver<LeaseKeepAliveResponse> out) {
         this.executor = executor;
         this.renewals = renewals;
-        this.out = (ServerCallStreamObserver<LeaseKeepAliveResponse>) out;
+        this.out = (ResponseStream<LeaseKeepAliveResponse>) out;
         this.call = CallContext.current();
         this.memory = new RenewalMemory(call.memory().client());
         this.stop = () -> call.execute(() -> fail(EtcdError.STOPPED.exception()));

@@ -3,10 +3,10 @@ package io.jangada.server.etcd.lock;
 import com.google.protobuf.ByteString;
 
 import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.v3electionpb.LeaderResponse;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.HeapCost;
 import io.jangada.frontend.memory.MemoryKind;
@@ -49,7 +49,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
 
     private final RequestExecutor executor;
     private final WatchDispatcher dispatcher;
-    private final ServerCallStreamObserver<LeaderResponse> out;
+    private final ResponseStream<LeaderResponse> out;
     private final Span span;
     private final CallContext call = CallContext.current();
 
@@ -81,7 +81,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
             ByteString name) {
         this.executor = executor;
         this.dispatcher = dispatcher;
-        this.out = (ServerCallStreamObserver<LeaderResponse>) client;
+        this.out = (ResponseStream<LeaderResponse>) client;
         this.span = LockWaiter.keysUnder(name);
         this.caller = call.caller();
         out.setOnReadyHandler(() -> call.execute(this::flush));

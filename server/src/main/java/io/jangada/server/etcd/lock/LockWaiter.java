@@ -3,9 +3,9 @@ package io.jangada.server.etcd.lock;
 import com.google.protobuf.ByteString;
 
 import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.HeapCost;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compare;
@@ -114,7 +114,7 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
         this.name = name;
         this.value = value == null ? null : Value.copyOf(value.asReadOnlyByteBuffer());
         this.onAcquired = onAcquired;
-        ((ServerCallStreamObserver<?>) out).setOnCancelHandler(() -> call.execute(this::withdraw));
+        ((ResponseStream<?>) out).setOnCancelHandler(() -> call.execute(this::withdraw));
         dispatcher.register(this);
     }
 
@@ -226,7 +226,7 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
 
     private void onScanned(Result.RangeResult own, Result.RangeResult others) {
         waited |= !others.kvs().isEmpty();
-        if (((ServerCallStreamObserver<?>) out).isCancelled()) {
+        if (((ResponseStream<?>) out).isCancelled()) {
             withdraw(); // The cancel handler may still be queued, and no response would arrive.
         }
         if (ended) {

@@ -4,11 +4,11 @@ import com.google.protobuf.UnsafeByteOperations;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.backup.BackupFormat;
 import io.jangada.backup.BackupStream;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.HeapCost;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
@@ -94,7 +94,7 @@ final class BackupSender {
      * Starts a backup. Called on the connection's event loop; the work runs on the blocking
      * executor.
      */
-    void send(BackupFormat format, ServerCallStreamObserver<SnapshotResponse> out) {
+    void send(BackupFormat format, ResponseStream<SnapshotResponse> out) {
         if (inProgress.incrementAndGet() > limits.backupsMax.getAsInt()) {
             inProgress.decrementAndGet();
             out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
@@ -115,7 +115,7 @@ final class BackupSender {
         private final CallContext call;
         private final Reservation records;
         private final BackupFormat choice;
-        private final ServerCallStreamObserver<SnapshotResponse> out;
+        private final ResponseStream<SnapshotResponse> out;
         private final AtomicInteger wakes = new AtomicInteger();
         private final ScheduledFuture<?> stallCheck;
         private final ScheduledFuture<?> resourceCheck;
@@ -146,9 +146,7 @@ final class BackupSender {
         private volatile boolean stalled;
 
         BackupTransfer(
-                CallContext call,
-                BackupFormat choice,
-                ServerCallStreamObserver<SnapshotResponse> out) {
+                CallContext call, BackupFormat choice, ResponseStream<SnapshotResponse> out) {
             this.call = call;
             this.records = call.memory().newReservation(MemoryKind.RESPONSES);
             this.choice = choice;

@@ -1,7 +1,6 @@
 package io.jangada.server.etcd.maintenance;
 
 import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.health.HealthCheckRequest;
 import io.jangada.api.health.HealthCheckResponse;
@@ -10,6 +9,7 @@ import io.jangada.api.health.HealthGrpc;
 import io.jangada.api.health.HealthListRequest;
 import io.jangada.api.health.HealthListResponse;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ResponseStream;
 import io.jangada.server.etcd.state.EtcdError;
 
 import java.util.Set;
@@ -22,7 +22,7 @@ import java.util.concurrent.Executor;
  *
  * <p>Each watcher reads the current status on its own event loop, so it sees changes in order.
  */
-public final class HealthService extends HealthGrpc.HealthImplBase {
+public final class HealthService implements HealthGrpc.AsyncService {
     private final Set<HealthWatcher> watchers = ConcurrentHashMap.newKeySet();
     private volatile ServingStatus status = ServingStatus.NOT_SERVING;
 
@@ -84,7 +84,7 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
         } else {
             HealthWatcher watcher = new HealthWatcher(out, call);
             watchers.add(watcher);
-            ((ServerCallStreamObserver<HealthCheckResponse>) out)
+            ((ResponseStream<HealthCheckResponse>) out)
                     .setOnCancelHandler(() -> watchers.remove(watcher));
             watcher.sendIfChanged();
         }

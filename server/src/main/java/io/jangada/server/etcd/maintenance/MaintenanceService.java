@@ -1,8 +1,5 @@
 package io.jangada.server.etcd.maintenance;
 
-import io.grpc.ServerInterceptors;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.AlarmRequest;
 import io.jangada.api.etcdserverpb.AlarmResponse;
@@ -27,6 +24,8 @@ import io.jangada.api.internal.StatusStopCheck;
 import io.jangada.api.internal.StatusVersions;
 import io.jangada.backup.BackupFormat;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.RequestHeaders;
+import io.jangada.frontend.call.ResponseStream;
 import io.jangada.kv.Disarm;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.Readiness;
@@ -52,7 +51,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** etcd's Maintenance service: status, alarms, backups, hashes and leadership transfer. */
-public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
+public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
     private final RequestExecutor executor;
     private final Replica replica;
     private final StopAdvisor stopAdvisor;
@@ -85,11 +84,6 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         this.backupFormat = format;
         this.hasher = new StoreHasher(replica::snapshot);
         this.corruptAlarms = new CorruptAlarms(executor, replica);
-    }
-
-    /** Returns this service such that a Snapshot call can choose the backup's format. */
-    public ServerServiceDefinition withBackupFormats() {
-        return ServerInterceptors.intercept(this, new BackupFormatInterceptor());
     }
 
     @Override
@@ -220,9 +214,24 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
 
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> out) {
-        backups.send(
-                BackupFormatInterceptor.requestedOr(backupFormat),
-                (ServerCallStreamObserver<SnapshotResponse>) out);
+        backups.send(requestedFormat(), (ResponseStream<SnapshotResponse>) out);
+    }
+
+    /** The format is in the call's metadata, because etcd's request has no fields. */
+    private BackupFormat requestedFormat() {
+        String name =
+                RequestHeaders.text(CallContext.current().headers(), RequestHeaders.BACKUP_FORMAT);
+        BackupFormat format = name == null ? backupFormat : BackupFormat.named(name);
+        if (format == null) {
+            throw io.grpc.Status.INVALID_ARGUMENT
+                    .withDescription(
+                            "the metadata %s must be one of %s"
+                                    .formatted(
+                                            RequestHeaders.BACKUP_FORMAT,
+                                            String.join(", ", BackupFormat.names())))
+                    .asRuntimeException();
+        }
+        return format;
     }
 
     @Override
@@ -233,7 +242,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                             out, () -> executor.respond(out, listAlarms(request.getAlarm())));
             case DEACTIVATE -> disarm(request, out);
             // Raising an alarm is not supported: both kinds follow from the store itself.
-            case ACTIVATE, UNRECOGNIZED -> super.alarm(request, out);
+            case ACTIVATE, UNRECOGNIZED -> MaintenanceGrpc.AsyncService.super.alarm(request, out);
         }
     }
 
@@ -317,7 +326,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         hasher.hash(
                 revision,
                 CallContext.current().blockingExecutor(),
-                (ServerCallStreamObserver<T>) out,
+                (ResponseStream<T>) out,
                 responder);
     }
 

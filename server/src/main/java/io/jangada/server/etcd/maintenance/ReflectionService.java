@@ -7,7 +7,6 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.GenericDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoFileDescriptorSupplier;
 import io.grpc.reflection.v1.ErrorResponse;
@@ -18,10 +17,10 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ResponseStream;
+import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
@@ -30,8 +29,10 @@ import io.jangada.server.etcd.state.EtcdError;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -55,45 +56,44 @@ public final class ReflectionService {
 
     private final ListServiceResponse services;
 
-    private ReflectionService(Collection<ServerServiceDefinition> known) {
-        ListServiceResponse.Builder all = ListServiceResponse.newBuilder();
-        for (ServerServiceDefinition service : known) {
-            all.addService(
-                    ServiceResponse.newBuilder().setName(service.getServiceDescriptor().getName()));
-            if (service.getServiceDescriptor().getSchemaDescriptor()
+    private ReflectionService(List<ServiceMethod> known) {
+        Set<String> names = new LinkedHashSet<>();
+        for (ServiceMethod method : known) {
+            names.add(Objects.requireNonNull(method.descriptor().getServiceName()));
+            if (method.descriptor().getSchemaDescriptor()
                     instanceof ProtoFileDescriptorSupplier schema) {
                 add(schema.getFileDescriptor());
             }
         }
-        NAMES.forEach(name -> all.addService(ServiceResponse.newBuilder().setName(name)));
+        names.addAll(NAMES);
+        ListServiceResponse.Builder all = ListServiceResponse.newBuilder();
+
+        names.forEach(name -> all.addService(ServiceResponse.newBuilder().setName(name)));
         add(ServerReflectionRequest.getDescriptor().getFile());
         services = all.build();
     }
 
     /** Returns the reflection services, which describe {@code known} and themselves. */
-    public static List<ServerServiceDefinition> of(Collection<ServerServiceDefinition> known) {
+    public static List<ServiceMethod> of(List<ServiceMethod> known) {
         // Building protobuf's descriptors is left to the first call, to keep the start short.
-        List<ServerServiceDefinition> described = List.copyOf(known);
+        List<ServiceMethod> described = List.copyOf(known);
         Supplier<ReflectionService> reflection =
                 Suppliers.memoize(() -> new ReflectionService(described));
         return NAMES.stream().map(name -> named(name, reflection)).toList();
     }
 
-    private static ServerServiceDefinition named(
-            String name, Supplier<ReflectionService> reflection) {
+    private static ServiceMethod named(String name, Supplier<ReflectionService> reflection) {
         var method =
                 ServerReflectionGrpc.getServerReflectionInfoMethod().toBuilder()
                         .setFullMethodName(name + "/ServerReflectionInfo")
                         .build();
-        return ServerServiceDefinition.builder(name)
-                .addMethod(
-                        method,
-                        ServerCalls.asyncBidiStreamingCall(out ->
-                                OpenCalls.startStream(
-                                        out,
-                                        CallMemory.INCLUDED_BYTES,
-                                        () -> reflection.get().new ReflectionStream(out))))
-                .build();
+        return ServiceMethod.ofStream(
+                method,
+                out ->
+                        OpenCalls.startStream(
+                                out,
+                                CallMemory.INCLUDED_BYTES,
+                                () -> reflection.get().new ReflectionStream(out)));
     }
 
     private void add(FileDescriptor file) {
@@ -129,7 +129,7 @@ public final class ReflectionService {
 
         private ReflectionStream(StreamObserver<ServerReflectionResponse> out) {
             this.out = out;
-            ((ServerCallStreamObserver<?>) out).setOnReadyHandler(unsent::clear);
+            ((ResponseStream<?>) out).setOnReadyHandler(unsent::clear);
         }
 
         @Override

@@ -2,8 +2,8 @@ package io.jangada.server.etcd.maintenance;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.database.StoreImage;
+import io.jangada.frontend.call.ResponseStream;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.ImageOutcome;
 import io.jangada.server.etcd.rpc.StoreReaders;
@@ -40,11 +40,7 @@ final class StoreHasher {
     }
 
     /** Hashes the store up to {@code revision}, or all of it for 0, on {@code blocking}. */
-    <T> void hash(
-            long revision,
-            Executor blocking,
-            ServerCallStreamObserver<T> out,
-            Responder<T> responder) {
+    <T> void hash(long revision, Executor blocking, ResponseStream<T> out, Responder<T> responder) {
         if (!permits.tryAcquire()) {
             out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
             return;
@@ -54,10 +50,7 @@ final class StoreHasher {
     }
 
     private <T> void respond(
-            ImageOutcome outcome,
-            long revision,
-            ServerCallStreamObserver<T> out,
-            Responder<T> responder) {
+            ImageOutcome outcome, long revision, ResponseStream<T> out, Responder<T> responder) {
         try {
             out.onNext(compute(outcome, revision, out, responder));
             out.onCompleted();
@@ -77,10 +70,7 @@ final class StoreHasher {
     }
 
     private <T> T compute(
-            ImageOutcome outcome,
-            long revision,
-            ServerCallStreamObserver<T> out,
-            Responder<T> responder) {
+            ImageOutcome outcome, long revision, ResponseStream<T> out, Responder<T> responder) {
         try (ServerSnapshot snapshot = snapshotOf(outcome)) {
             StoreImage store = snapshot.store();
             long hashRevision = revision <= 0 ? store.revision() : revision;
@@ -107,7 +97,7 @@ final class StoreHasher {
         };
     }
 
-    private static void requireNotCancelled(ServerCallStreamObserver<?> out) {
+    private static void requireNotCancelled(ResponseStream<?> out) {
         if (out.isCancelled()) {
             throw new CancellationException();
         }

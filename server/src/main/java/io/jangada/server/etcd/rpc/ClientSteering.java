@@ -1,6 +1,5 @@
 package io.jangada.server.etcd.rpc;
 
-import io.grpc.Metadata;
 import io.jangada.api.etcdserverpb.MemberListRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.TxnRequest;
@@ -9,6 +8,7 @@ import io.jangada.api.jangadapb.KeyListRequest;
 import io.jangada.api.jangadapb.KeyUsageRequest;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ClientKind;
+import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.server.etcd.rpc.ReadinessGate.Decision;
 import io.jangada.server.etcd.state.LocalTokens;
 import io.jangada.server.etcd.state.Replica;
@@ -64,8 +64,8 @@ final class ClientSteering {
      * @param request the call's first request, if it has one and that is {@linkplain #needsRequest
      *     needed}
      */
-    Decision decide(String method, Metadata metadata, @Nullable Object request, CallContext call) {
-        boolean requiresLeader = RequireLeaderGate.requiresLeader(method, metadata);
+    Decision decide(String method, @Nullable Object request, CallContext call) {
+        boolean requiresLeader = RequireLeaderGate.requiresLeader(method, call);
         boolean hasLeader = replica.leader() != null;
         // The leader renews a lease without this member's log and store.
         if (!call.clientKind().failsOver() || (method.equals(KEEP_ALIVE) && hasLeader)) {
@@ -78,7 +78,7 @@ final class ClientSteering {
             return Decision.START;
         }
         if (readiness.cannotServe()) {
-            return request instanceof WatchRequest watch && hasNoOtherMember(watch, metadata, call)
+            return request instanceof WatchRequest watch && hasNoOtherMember(watch, call)
                     ? Decision.START
                     : Decision.REJECT;
         }
@@ -115,14 +115,13 @@ final class ClientSteering {
      * leader" if it requires one. The Go client hides every other error from its application. Java
      * clients always seem to wait for their connection, so they get no answer that ends a watch.
      */
-    private boolean hasNoOtherMember(WatchRequest watch, Metadata metadata, CallContext call) {
+    private boolean hasNoOtherMember(WatchRequest watch, CallContext call) {
         boolean isGo = call.clientKind() == ClientKind.GO;
-        if (replica.leader() != null
-                || (!isGo && RequireLeaderGate.requiresLeader(WATCH, metadata))) {
+        if (replica.leader() != null || (!isGo && RequireLeaderGate.requiresLeader(WATCH, call))) {
             return false;
         }
         // The Go client logs in before each stream, so its login does the waiting.
-        String token = AuthenticationInterceptor.token(metadata);
+        String token = RequestHeaders.token(call.headers());
         boolean loggedInHere = isGo && token != null && LocalTokens.isLocal(token);
         return returningWatches.onArrival(
                 new ReturningWatches.Id(call.clientAddress(), watch.hashCode()),

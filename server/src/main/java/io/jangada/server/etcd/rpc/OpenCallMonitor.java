@@ -1,21 +1,16 @@
 package io.jangada.server.etcd.rpc;
 
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.jangada.api.etcdserverpb.WatchProgressRequest;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.database.consistency.StoreTrust;
-import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ClientKind;
+import io.jangada.frontend.call.ServiceCall;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ServerReadiness;
 
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +38,7 @@ final class OpenCallMonitor {
 
     private final Replica replica;
     private final ServerReadiness readiness;
-    private final Set<OpenCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
+    private final Set<OpenCall> calls = ConcurrentHashMap.newKeySet();
 
     /** What {@link #review} reads once for all calls. */
     private record MemberState(
@@ -58,22 +53,14 @@ final class OpenCallMonitor {
         this.readiness = replica.readiness();
     }
 
-    static boolean isLongLived(MethodDescriptor<?, ?> method) {
-        return method.getType() != MethodDescriptor.MethodType.UNARY
-                || RequireLeaderGate.LONG_LIVED_METHODS.contains(method.getFullMethodName());
-    }
-
-    /** Starts a long-lived call, and watches it until it ends. */
-    <Q, A> ServerCall.Listener<Q> start(
-            ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        OpenCall<Q, A> open = new OpenCall<>(call);
-        CompletableFuture<Void> registration = new CompletableFuture<>();
-        CompletableFuture<?> _ = registration.whenComplete((_, _) -> calls.remove(open));
+    /** Watches a long-lived call until it ends. */
+    void watch(ServiceCall call, MethodRules rules) {
+        OpenCall open = new OpenCall(call, rules);
         calls.add(open);
+        call.whenEnded(() -> calls.remove(open));
         if (readiness.cannotServe()) {
             open.review(state()); // It may have changed just before the call was in the set.
         }
-        return open.abortable.start(metadata, next, registration);
     }
 
     /** Must be called regularly while the member cannot serve. */
@@ -99,31 +86,30 @@ final class OpenCallMonitor {
                 && trust != StoreTrust.UNCHECKED;
     }
 
-    private final class OpenCall<Q, A> {
-        private final AbortableCall<Q, A> abortable;
-        private final CallContext context = CallContext.current();
-        private final ClientKind client = context.clientKind();
+    private final class OpenCall {
+        private final ServiceCall call;
+        private final MethodRules rules;
+        private final ClientKind client;
+
         private final long startNanos = System.nanoTime();
 
         /** A call that the member took although it could not serve has no better place. */
         private final boolean startedUnready = readiness.cannotServe();
 
-        OpenCall(ServerCall<Q, A> call) {
-            abortable = new AbortableCall<>(call);
-        }
-
-        private String method() {
-            return abortable.getMethodDescriptor().getFullMethodName();
+        OpenCall(ServiceCall call, MethodRules rules) {
+            this.call = call;
+            this.rules = rules;
+            this.client = call.clientKind();
         }
 
         void review(MemberState state) {
             if (isDue(state) && calls.remove(this)) {
-                context.execute(() -> end(state.readable()));
+                call.execute(() -> end(state.readable()));
             }
         }
 
         private boolean isDue(MemberState state) {
-            String method = method();
+            String method = rules.name();
             if (method.equals(LocalFallback.BACKUP)) {
                 return isBackupOfCorruptStore(method);
             }
@@ -137,7 +123,7 @@ final class OpenCallMonitor {
                 // Otherwise its renewals succeed, or the stream notices that they do not.
                 return client.failsOver() && !state.hasLeader() && state.outlastedElection();
             }
-            if (!RequireLeaderGate.LONG_LIVED_METHODS.contains(method)) {
+            if (!rules.waitsForEvents()) {
                 return false;
             }
             if (isResumedByClient() && !startedUnready) {
@@ -151,22 +137,21 @@ final class OpenCallMonitor {
         /** Jangada's client also queues for a lock again, with a new lease. */
         private boolean isResumedByClient() {
             return client == ClientKind.JANGADA
-                    || (client.failsOver() && method().equals(ClientSteering.WATCH));
+                    || (client.failsOver() && rules.name().equals(ClientSteering.WATCH));
         }
 
         /**
          * A client resumes a watch after the last revision that it received. For a quiet key, that
          * revision may be compacted, so the member first sends the current one.
          */
-        @SuppressWarnings("unchecked") // The method determines the type of its requests.
         private void end(boolean readable) {
             if (readable
                     && client.failsOver()
-                    && method().equals(ClientSteering.WATCH)
+                    && rules.name().equals(ClientSteering.WATCH)
                     && replica.store().compactRevision() > 0) {
-                abortable.inject((Q) PROGRESS);
+                call.inject(PROGRESS);
                 Future<?> _ =
-                        context.schedule(this::abort, LAST_PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
+                        call.schedule(this::abort, LAST_PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
             } else {
                 abort();
             }
@@ -175,10 +160,8 @@ final class OpenCallMonitor {
         /** A lock or a campaign has proposed its key, so its client must not simply repeat it. */
         private void abort() {
             Status status = ReadinessGate.refusal(replica);
-            boolean hasProposed =
-                    abortable.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY;
-            abortable.abort(
-                    hasProposed && status.getCode() == Status.Code.UNAVAILABLE
+            call.abort(
+                    rules.isUnary() && status.getCode() == Status.Code.UNAVAILABLE
                             ? EtcdError.TIMED_OUT.status()
                             : status);
         }

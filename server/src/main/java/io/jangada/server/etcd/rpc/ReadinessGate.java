@@ -1,22 +1,15 @@
 package io.jangada.server.etcd.rpc;
 
-import io.grpc.ForwardingServerCallListener;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.jangada.database.consistency.StoreTrust;
-import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ClientKind;
+import io.jangada.frontend.call.ServiceCall;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ServerReadiness;
-
-import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -30,12 +23,8 @@ import java.util.concurrent.TimeUnit;
  * the store can still be read, {@link ClientSteering} decides. {@link OpenCallMonitor} ends the
  * long-lived calls.
  */
-public final class ReadinessGate implements ServerInterceptor {
+final class ReadinessGate {
     private static final System.Logger LOG = System.getLogger(ReadinessGate.class.getName());
-    private static final String STATUS = "etcdserverpb.Maintenance/Status";
-
-    /** Health and reflection, which read no replicated state. */
-    private static final String GRPC_SERVICES = "grpc.";
 
     private static final Set<String> OPERATOR_SERVICES =
             Set.of("etcdserverpb.Maintenance", "etcdserverpb.Cluster", "jangadapb.Admin");
@@ -64,100 +53,64 @@ public final class ReadinessGate implements ServerInterceptor {
     private final OpenCallMonitor openCalls;
     private final Semaphore holdPermits = new Semaphore(HELD_CALLS_MAX);
 
-    public ReadinessGate(Replica replica) {
+    ReadinessGate(Replica replica, OpenCallMonitor openCalls) {
         this.replica = replica;
         this.readiness = replica.readiness();
         this.fallback = new LocalFallback(replica);
         this.steering = new ClientSteering(replica);
-        this.openCalls = new OpenCallMonitor(replica);
+        this.openCalls = openCalls;
     }
 
-    /** Returns whether a member serves the call in every state. */
-    static boolean isAlwaysServed(ServerCall<?, ?> call) {
-        String method = call.getMethodDescriptor().getFullMethodName();
-        return method.equals(STATUS)
-                || method.equals(SessionInterceptor.CHECK)
-                || method.startsWith(GRPC_SERVICES);
-    }
-
-    @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        if (readiness.current().isReady()) {
-            return start(call, metadata, next);
-        }
-        UndecidedCall<Q, A> undecided = new UndecidedCall<>(call, metadata, next);
-        String method = call.getMethodDescriptor().getFullMethodName();
-        if (readiness.admitsCalls() && steering.needsRequest(method, CallContext.current())) {
-            call.request(1);
+    /**
+     * Takes a call that has arrived while the member is not ready. It ends it, or runs {@code
+     * next}.
+     */
+    void hold(ServiceCall call, MethodRules rules, Runnable next) {
+        UndecidedCall undecided = new UndecidedCall(call, rules, next);
+        if (readiness.admitsCalls() && steering.needsRequest(rules.name(), call)) {
+            call.awaitRequest(undecided::start);
         } else {
-            undecided.proceed(null);
+            undecided.start();
         }
-        return undecided;
     }
 
-    /** A call that has arrived while the member was not ready. Owned by its event loop. */
-    private final class UndecidedCall<Q, A> extends ForwardingServerCallListener<Q> {
-        private final ServerCall<Q, A> call;
-        private final Metadata metadata;
-        private final ServerCallHandler<Q, A> next;
-        private final HeldCall<Q> held;
-        private final CallContext context = CallContext.current();
+    /** Owned by the call's event loop. */
+    private final class UndecidedCall {
+        private final ServiceCall call;
+        private final MethodRules rules;
+        private final Runnable next;
         private final long startNanos = System.nanoTime();
-        private boolean proceeding;
 
-        UndecidedCall(ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
+        UndecidedCall(ServiceCall call, MethodRules rules, Runnable next) {
             this.call = call;
-            this.metadata = metadata;
+            this.rules = rules;
             this.next = next;
-            this.held = new HeldCall<>(call);
         }
 
-        @Override
-        protected ServerCall.Listener<Q> delegate() {
-            return held;
-        }
-
-        @Override
-        public void onMessage(Q request) {
-            super.onMessage(request);
-            proceed(request);
-        }
-
-        @Override
-        public void onHalfClose() {
-            super.onHalfClose();
-            proceed(null);
-        }
-
-        void proceed(@Nullable Q request) {
-            if (proceeding) {
-                return;
-            }
-            proceeding = true;
-            Decision decision = decide(call, metadata, request, 0);
+        void start() {
+            Decision decision = decide(call, rules, 0);
             if (decision != Decision.HOLD) {
                 conclude(decision);
             } else if (holdPermits.tryAcquire()) {
-                hold(request);
+                schedulePoll();
             } else {
                 conclude(readiness.admitsCalls() ? Decision.START : Decision.REJECT);
             }
         }
 
-        private void hold(@Nullable Q request) {
+        private void schedulePoll() {
             int heldCalls = HELD_CALLS_MAX - holdPermits.availablePermits();
             long delayMillis = Math.max(POLL_MILLIS, heldCalls / POLLS_PER_MILLI_MAX);
-            Future<?> _ = context.schedule(() -> poll(request), delayMillis, TimeUnit.MILLISECONDS);
+            Future<?> _ = call.schedule(this::poll, delayMillis, TimeUnit.MILLISECONDS);
         }
 
-        private void poll(@Nullable Q request) {
+        private void poll() {
             Decision decision =
-                    context.hasEnded()
+                    call.isClosed()
                             ? Decision.REJECT
-                            : decide(call, metadata, request, System.nanoTime() - startNanos);
+                            : decide(call, rules, System.nanoTime() - startNanos);
             if (decision == Decision.HOLD) {
-                hold(request);
+                schedulePoll();
             } else {
                 holdPermits.release();
                 conclude(decision);
@@ -165,31 +118,26 @@ public final class ReadinessGate implements ServerInterceptor {
         }
 
         private void conclude(Decision decision) {
-            if (decision == Decision.START) {
-                held.resume(() -> start(call, metadata, next));
-            } else {
-                held.reject(rejection(call, context));
-            }
+            call.run(decision == Decision.START ? next : () -> call.abort(rejection(call)));
         }
     }
 
-    private Decision decide(
-            ServerCall<?, ?> call, Metadata metadata, @Nullable Object request, long heldNanos) {
-        String method = call.getMethodDescriptor().getFullMethodName();
-        CallContext context = CallContext.current();
+    private Decision decide(ServiceCall call, MethodRules rules, long heldNanos) {
+        String method = rules.name();
+
         // Read first, or a member that becomes ready meanwhile would reject the call.
         boolean aboutToServe = readiness.isAboutToServe();
         Cause cause = readiness.current().cause();
-        if (isAlwaysServed(call) || (cause == Cause.UNVERIFIED && resolvesAlarm(call))) {
+        if (rules.isAlwaysServed() || (cause == Cause.UNVERIFIED && resolvesAlarm(call))) {
             return Decision.START;
         }
         if (readiness.admitsCalls()) {
-            return steering.decide(method, metadata, request, context);
+            return steering.decide(method, call.firstRequest(), call);
         }
         if (openCalls.isBackupOfCorruptStore(method)) {
             return Decision.REJECT;
         }
-        Readiness local = fallback.prepare(method, context);
+        Readiness local = fallback.prepare(method, call);
         if (local.isReady()) {
             return Decision.START;
         }
@@ -203,7 +151,7 @@ public final class ReadinessGate implements ServerInterceptor {
                     "refusing a backup or hash without a quorum: " + withAdvice(local));
         }
         long limitNanos =
-                context.clientKind() == ClientKind.GO ? GO_HOLD_NANOS : readiness.graceNanos();
+                call.clientKind() == ClientKind.GO ? GO_HOLD_NANOS : readiness.graceNanos();
         return aboutToServe && heldNanos < limitNanos ? Decision.HOLD : Decision.REJECT;
     }
 
@@ -211,14 +159,14 @@ public final class ReadinessGate implements ServerInterceptor {
      * An operator asks one member for a backup or a hash, so that error gives the reason. It stays
      * retriable, because a program may have other endpoints.
      */
-    private Status rejection(ServerCall<?, ?> call, CallContext context) {
-        String method = call.getMethodDescriptor().getFullMethodName();
+    private Status rejection(ServiceCall call) {
+        String method = call.method().name();
         EtcdError error = error(replica);
         Readiness state = readiness.current();
         if (error != EtcdError.BEHIND || !LocalFallback.isBackupOrHash(method) || state.isReady()) {
             return refusal(replica);
         }
-        Readiness local = fallback.prepare(method, context);
+        Readiness local = fallback.prepare(method, call);
         String reason = local.cause() == Cause.UNVERIFIED ? withAdvice(local) : state.reason();
         return error.status().withDescription(error.text() + ": " + reason);
     }
@@ -227,18 +175,6 @@ public final class ReadinessGate implements ServerInterceptor {
         return unverified.reason()
                 + "; ask another member, or start this one with --force-new-cluster if it has the"
                 + " newest log";
-    }
-
-    private <Q, A> ServerCall.Listener<Q> start(
-            ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        return OpenCallMonitor.isLongLived(call.getMethodDescriptor()) && !isAlwaysServed(call)
-                ? openCalls.start(call, metadata, next)
-                : next.startCall(call, metadata);
-    }
-
-    /** Ends the open calls that this member can no longer serve. Any thread may call this. */
-    public void reviewOpenCalls() {
-        openCalls.review();
     }
 
     /** A dispute is not retriable. In any other state, the client should try another member. */
@@ -255,8 +191,8 @@ public final class ReadinessGate implements ServerInterceptor {
                 : error.status();
     }
 
-    private static boolean resolvesAlarm(ServerCall<?, ?> call) {
-        MethodDescriptor<?, ?> method = call.getMethodDescriptor();
+    private static boolean resolvesAlarm(ServiceCall call) {
+        MethodDescriptor<?, ?> method = call.method().descriptor();
         String name = method.getFullMethodName();
         return name.equals(LocalFallback.LOGIN)
                 || (OPERATOR_SERVICES.contains(method.getServiceName())

@@ -1,56 +1,49 @@
 package io.jangada.server.etcd.rpc;
 
-import static io.jangada.api.internal.SessionMetadata.FIRST_INCOMPLETE;
-import static io.jangada.api.internal.SessionMetadata.SEQUENCE;
-import static io.jangada.api.internal.SessionMetadata.SESSION;
+import static io.jangada.frontend.call.RequestHeaders.FIRST_INCOMPLETE;
+import static io.jangada.frontend.call.RequestHeaders.SEQUENCE;
+import static io.jangada.frontend.call.RequestHeaders.SESSION;
 
-import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.internal.SessionMetadata.Failure;
+import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
-
-import java.util.Iterator;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.AsciiString;
 
 /** Parses the session headers. An error names the header and never repeats the client's text. */
 public final class SessionHeaderParser {
     private SessionHeaderParser() {}
 
-    static boolean arePresent(Metadata metadata) {
-        return metadata.containsKey(SESSION)
-                || metadata.containsKey(SEQUENCE)
-                || metadata.containsKey(FIRST_INCOMPLETE);
+    static boolean arePresent(Http2Headers metadata) {
+        return metadata.contains(SESSION)
+                || metadata.contains(SEQUENCE)
+                || metadata.contains(FIRST_INCOMPLETE);
     }
 
     /**
      * @param requireAll whether the optional header must be present too
      * @throws StatusRuntimeException if a header is missing, repeated or out of range
      */
-    static RequestId parse(Metadata metadata, boolean requireAll) {
-        SessionId session = parseId(SESSION.name(), single(metadata, SESSION));
+    static RequestId parse(Http2Headers metadata, boolean requireAll) {
+        SessionId session = parseId(SESSION.toString(), single(metadata, SESSION));
         long sequence = positive(metadata, SEQUENCE);
         long firstIncomplete =
-                requireAll || metadata.containsKey(FIRST_INCOMPLETE)
+                requireAll || metadata.contains(FIRST_INCOMPLETE)
                         ? positive(metadata, FIRST_INCOMPLETE)
                         : sequence;
         if (firstIncomplete > sequence) {
             throw malformed(
                     "%s is %d, but must not exceed %s, which is %d"
-                            .formatted(
-                                    FIRST_INCOMPLETE.name(),
-                                    firstIncomplete,
-                                    SEQUENCE.name(),
-                                    sequence));
+                            .formatted(FIRST_INCOMPLETE, firstIncomplete, SEQUENCE, sequence));
         }
         if (sequence - firstIncomplete >= SessionLimits.WINDOW) {
             throw Failure.WINDOW_EXCEEDED
                     .status(
                             "%s must be less than %s plus %d"
-                                    .formatted(
-                                            SEQUENCE.name(),
-                                            FIRST_INCOMPLETE.name(),
-                                            SessionLimits.WINDOW))
+                                    .formatted(SEQUENCE, FIRST_INCOMPLETE, SessionLimits.WINDOW))
                     .asRuntimeException();
         }
         return new RequestId(session, sequence, firstIncomplete);
@@ -69,7 +62,7 @@ public final class SessionHeaderParser {
         }
     }
 
-    private static long positive(Metadata metadata, Metadata.Key<String> key) {
+    private static long positive(Http2Headers metadata, AsciiString key) {
         String text = single(metadata, key);
         long number;
         try {
@@ -78,20 +71,18 @@ public final class SessionHeaderParser {
             number = 0;
         }
         if (number < 1) {
-            throw malformed(key.name() + " must be a decimal number from 1 to " + Long.MAX_VALUE);
+            throw malformed(key + " must be a decimal number from 1 to " + Long.MAX_VALUE);
         }
         return number;
     }
 
-    private static String single(Metadata metadata, Metadata.Key<String> key) {
-        Iterable<String> all = metadata.getAll(key);
-        if (all == null) {
-            throw malformed(key.name() + " is missing");
+    private static String single(Http2Headers metadata, AsciiString key) {
+        String value = RequestHeaders.text(metadata, key);
+        if (value == null) {
+            throw malformed(key + " is missing");
         }
-        Iterator<String> values = all.iterator();
-        String value = values.next();
-        if (values.hasNext()) {
-            throw malformed(key.name() + " must be sent only once");
+        if (metadata.getAll(key).size() > 1) {
+            throw malformed(key + " must be sent only once");
         }
         return value;
     }

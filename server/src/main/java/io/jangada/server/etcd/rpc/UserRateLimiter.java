@@ -2,15 +2,8 @@ package io.jangada.server.etcd.rpc;
 
 import com.google.protobuf.MessageLite;
 
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.ForwardingServerCallListener;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
-import io.jangada.api.etcdserverpb.LeaseGrpc;
-import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.CallObserver;
+import io.jangada.frontend.call.ServiceCall;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.server.etcd.state.EtcdError;
 
@@ -28,7 +21,7 @@ import java.util.function.Supplier;
  * <p>A single request beyond the rate is refused. A stream of requests carries other work, so it is
  * read more slowly instead.
  */
-public final class UserRateLimiter implements ServerInterceptor {
+public final class UserRateLimiter {
     /** The mean time after which a stream asks for its turn again. */
     private static final long RETRY_MILLIS = 100;
 
@@ -78,91 +71,78 @@ public final class UserRateLimiter implements ServerInterceptor {
         this.clock = clock;
     }
 
-    @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        String user = CallContext.current().caller().name();
-        if (rate.isUnlimited() || user.equals(AuthStore.ROOT) || !isKnown(user)) {
-            return next.startCall(call, metadata);
-        }
-        if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
-            return new PacedCall<>(call, bucketOf(user)).start(next, metadata);
-        }
-        return refuseBeyondRate(call, next.startCall(call, metadata), user);
+    /** Returns whether the rate applies to this user now. */
+    boolean limits(String user) {
+        return !rate.isUnlimited() && !user.equals(AuthStore.ROOT) && isKnown(user);
     }
 
-    private <Q> ServerCall.Listener<Q> refuseBeyondRate(
-            ServerCall<Q, ?> call, ServerCall.Listener<Q> listener, String user) {
-        return new ForwardingServerCallListener<>() {
-            private ServerCall.Listener<Q> target = listener;
-
-            @Override
-            protected ServerCall.Listener<Q> delegate() {
-                return target;
+    /** Serves the call of a user whom the rate {@link #limits}, or refuses it. */
+    void serveWithinRate(ServiceCall call, String user) {
+        if (!call.method().hasSingleRequest()) {
+            new Pacer(call, bucketOf(user)).start();
+            return;
+        }
+        call.awaitRequest(() -> {
+            if (call.firstRequest() instanceof MessageLite request
+                    && !tryAcquire(user, request.getSerializedSize())) {
+                throw EtcdError.TOO_MANY_REQUESTS.exception();
             }
-
-            @Override
-            public void onMessage(Q request) {
-                if (target.equals(listener)
-                        && !tryAcquire(user, ((MessageLite) request).getSerializedSize())) {
-                    target = EtcdError.TOO_MANY_REQUESTS.reject(call);
-                    listener.onCancel();
-                }
-                target.onMessage(request);
-            }
-        };
+            call.serve();
+        });
     }
 
     /**
      * Pays for each request before it asks the transport for it, so that no request waits here.
      * Owned by the call's event loop.
      */
-    private static final class PacedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
-        private final CallContext context = CallContext.current();
+    private static final class Pacer implements CallObserver {
+        private final ServiceCall call;
         private final TokenBucket bucket;
         private Priority priority;
         private int unpaidDemand;
         private int paidDemand;
         private boolean retryScheduled;
 
-        private PacedCall(ServerCall<Q, A> call, TokenBucket bucket) {
-            super(call);
+        private Pacer(ServiceCall call, TokenBucket bucket) {
+            this.call = call;
             this.bucket = bucket;
-            boolean renews =
-                    LeaseGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName());
-            this.priority = renews ? Priority.RENEWAL : Priority.STREAM;
+            this.priority =
+                    call.method().name().equals(ClientSteering.KEEP_ALIVE)
+                            ? Priority.RENEWAL
+                            : Priority.STREAM;
         }
 
-        private ServerCall.Listener<Q> start(ServerCallHandler<Q, A> next, Metadata metadata) {
-            context.whenEnded(() -> bucket.charge(-paidDemand, 0));
-            return new SimpleForwardingServerCallListener<>(next.startCall(this, metadata)) {
-                @Override
-                public void onMessage(Q request) {
-                    int bytes = ((MessageLite) request).getSerializedSize();
-                    if (bytes > RENEWAL_BYTES_MAX) {
-                        priority = Priority.STREAM;
-                    }
-                    paidDemand--;
-                    bucket.charge(0, bytes);
-                    super.onMessage(request);
-                }
-            };
+        private void start() {
+            call.whenEnded(() -> bucket.charge(-paidDemand, 0));
+            call.observe(this);
+            call.paceRequests(this::request);
+            call.serve();
         }
 
         @Override
-        public void request(int messages) {
+        public void onRequest(Object request) {
+            int bytes = CallObserver.bytesOf(request);
+            if (bytes > RENEWAL_BYTES_MAX) {
+                priority = Priority.STREAM;
+            }
+            paidDemand--;
+            bucket.charge(0, bytes);
+        }
+
+        private void request(int messages) {
+
             unpaidDemand += messages;
-            while (unpaidDemand > 0 && !retryScheduled && !context.hasEnded()) {
+            while (unpaidDemand > 0 && !retryScheduled && !call.hasEnded()) {
                 if (bucket.tryAcquire(0, priority)) {
                     unpaidDemand--;
                     paidDemand++;
-                    super.request(1);
+                    call.readRequests(1);
                 } else {
                     retryScheduled = true;
                     // At random, so that the same stream does not always come first.
                     long millis =
                             RETRY_MILLIS / 2 + ThreadLocalRandom.current().nextLong(RETRY_MILLIS);
-                    var _ = context.schedule(this::retry, millis, TimeUnit.MILLISECONDS);
+                    var _ = call.schedule(this::retry, millis, TimeUnit.MILLISECONDS);
                 }
             }
         }

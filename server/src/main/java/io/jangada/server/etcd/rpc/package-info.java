@@ -1,5 +1,6 @@
 /**
- * The code that all services share: the interceptors, request execution and the protobuf mapping.
+ * The code that all services share: the checks of a call, request execution and the protobuf
+ * mapping.
  */
 @NullMarked
 package io.jangada.server.etcd.rpc;

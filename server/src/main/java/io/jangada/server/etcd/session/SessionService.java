@@ -19,7 +19,6 @@ import io.jangada.node.session.SessionLimits;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.SessionErrors;
 import io.jangada.server.etcd.rpc.SessionHeaderParser;
-import io.jangada.server.etcd.rpc.SessionInterceptor;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.StateCosts;
 
@@ -90,7 +89,7 @@ public record SessionService(RequestExecutor executor) implements SessionGrpc.As
         }
     }
 
-    /** {@link SessionInterceptor} has rejected the call unless it has all three headers. */
+    /** {@code SessionCheck} has rejected the call unless it has all three headers. */
     @Override
     public void check(SessionCheckRequest request, StreamObserver<SessionCheckResponse> out) {
         out.onNext(SessionCheckResponse.getDefaultInstance());

@@ -2,8 +2,6 @@ package io.jangada.server.etcd.state;
 
 import com.google.common.base.CaseFormat;
 
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.frontend.admission.RequestErrors;
@@ -163,17 +161,6 @@ public enum EtcdError {
             case TOO_LARGE -> TOO_LARGE;
             case STOPPED -> STOPPED;
         };
-    }
-
-    /** Ends a call with this error before its service starts. */
-    public <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call) {
-        return reject(call, status());
-    }
-
-    /** Like {@link #reject(ServerCall)}, for any status. */
-    public static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, Status status) {
-        call.close(status, new Metadata());
-        return new ServerCall.Listener<>() {};
     }
 
     /** Returns the error as Go prints a gRPC status, for use inside a response message. */

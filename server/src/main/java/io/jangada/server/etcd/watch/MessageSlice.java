@@ -2,10 +2,11 @@ package io.jangada.server.etcd.watch;
 
 import com.google.protobuf.ByteString;
 
-import io.grpc.ServerCall;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+
+import java.util.function.Consumer;
 
 /**
  * The next bytes of a gRPC message that is larger than a batch.
@@ -27,7 +28,7 @@ record MessageSlice(ByteString data, int messages, int bytes) implements Message
     }
 
     @Override
-    public void sendMessages(ServerCall<?, Object> call) {
+    public void forEachMessage(Consumer<Object> send) {
         throw new IllegalStateException("a slice is for gRPC clients only");
     }
 }

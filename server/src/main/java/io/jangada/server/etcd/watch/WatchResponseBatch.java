@@ -3,7 +3,6 @@ package io.jangada.server.etcd.watch;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 
-import io.grpc.ServerCall;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.netty.buffer.ByteBuf;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * A batch of responses for the watchers of one stream, sent as consecutive gRPC messages in one
@@ -93,8 +93,8 @@ record WatchResponseBatch(List<? extends AddressedResponse> responses, int bytes
     }
 
     @Override
-    public void sendMessages(ServerCall<?, Object> call) {
-        toMessages().forEach(call::sendMessage);
+    public void forEachMessage(Consumer<Object> send) {
+        toMessages().forEach(send);
     }
 
     /** Returns the responses as separate messages. */

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 
 import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.frontend.streaming.PieceWriter;
@@ -56,7 +56,7 @@ final class WatchSender {
 
     private final WatchDispatcher dispatcher;
     private final WatchSendQueue queue;
-    private final ServerCallStreamObserver<MessageBatch> out;
+    private final ResponseStream<MessageBatch> out;
     private final CallContext call;
     private final boolean json;
     private final Owner owner;
@@ -92,7 +92,7 @@ final class WatchSender {
     WatchSender(
             WatchDispatcher dispatcher,
             WatchSendQueue queue,
-            ServerCallStreamObserver<MessageBatch> out,
+            ResponseStream<MessageBatch> out,
             CallContext call,
             Owner owner) {
         this.dispatcher = dispatcher;

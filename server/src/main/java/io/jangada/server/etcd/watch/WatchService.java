@@ -1,11 +1,11 @@
 package io.jangada.server.etcd.watch;
 
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.server.etcd.activity.ActivitySampler;
 import io.jangada.server.etcd.rpc.OpenCalls;
@@ -32,7 +32,7 @@ public record WatchService(
     @Override
     public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
         @SuppressWarnings("unchecked") // The transports encode batches without a marshaller.
-        var batches = (ServerCallStreamObserver<MessageBatch>) (StreamObserver<?>) out;
+        var batches = (ResponseStream<MessageBatch>) (StreamObserver<?>) out;
         return OpenCalls.startStream(
                 out,
                 CallContext.current().isJson() ? JSON_STREAM_BYTES : STREAM_BYTES,

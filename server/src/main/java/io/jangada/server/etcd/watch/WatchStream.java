@@ -3,12 +3,12 @@ package io.jangada.server.etcd.watch;
 import com.google.protobuf.ByteString;
 
 import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.BatchedReservation;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.streaming.MessageBatch;
@@ -67,7 +67,7 @@ final class WatchStream
     private final ServiceLimits limits;
     private final ActivitySampler activity;
     private final CallContext call = CallContext.current();
-    private final ServerCallStreamObserver<MessageBatch> out;
+    private final ResponseStream<MessageBatch> out;
     private final Future<?> progressTimer;
     private final WatchSendQueue queue;
     private final WatchSender sender;
@@ -117,7 +117,7 @@ final class WatchStream
             WatchDispatcher dispatcher,
             ServiceLimits limits,
             ActivitySampler activity,
-            ServerCallStreamObserver<MessageBatch> out) {
+            ResponseStream<MessageBatch> out) {
         this.queue = dispatcher.newSendQueue(call);
         this.watcherMemory =
                 new BatchedReservation(

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.backup.BackupFormat;
 import io.jangada.database.Commands;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.StoreImage;
+import io.jangada.frontend.call.ResponseStream;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Key;
@@ -165,7 +165,7 @@ class BackupSenderTest {
     }
 
     /** Reads only as many responses as the test allows. */
-    private static final class FakeClient extends ServerCallStreamObserver<SnapshotResponse> {
+    private static final class FakeClient implements ResponseStream<SnapshotResponse> {
         private final List<SnapshotResponse> responses = new CopyOnWriteArrayList<>();
         private volatile int allowed;
         private volatile int received;
@@ -231,16 +231,10 @@ class BackupSenderTest {
         }
 
         @Override
-        public void setCompression(String name) {}
-
-        @Override
-        public void disableAutoInboundFlowControl() {}
+        public void disableAutoRequest() {}
 
         @Override
         public void request(int count) {}
-
-        @Override
-        public void setMessageCompression(boolean enable) {}
     }
 
     private static FakeClient send(BackupSender backups, int allowed) {

@@ -1,15 +1,19 @@
 package io.jangada.server.etcd.rpc;
 
-import static io.jangada.api.internal.SessionMetadata.FIRST_INCOMPLETE;
-import static io.jangada.api.internal.SessionMetadata.SEQUENCE;
-import static io.jangada.api.internal.SessionMetadata.SESSION;
+import static io.jangada.frontend.call.RequestHeaders.FIRST_INCOMPLETE;
+import static io.jangada.frontend.call.RequestHeaders.SEQUENCE;
+import static io.jangada.frontend.call.RequestHeaders.SESSION;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Metadata;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.internal.SessionMetadata.Failure;
 import io.jangada.node.session.RequestId;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.AsciiString;
 
 import org.junit.jupiter.api.Test;
 
@@ -44,17 +48,17 @@ final class SessionHeaderParserTest {
         Random random = new Random(1);
         Set<String> outcomes = new TreeSet<>();
         for (int round = 0; round < 20_000; round++) {
-            Metadata metadata = new Metadata();
-            for (Metadata.Key<String> key : List.of(SESSION, SEQUENCE, FIRST_INCOMPLETE)) {
+            Http2Headers metadata = new DefaultHttp2Headers(/* validate= */ false);
+            for (AsciiString key : List.of(SESSION, SEQUENCE, FIRST_INCOMPLETE)) {
                 for (int copies = random.nextInt(4) == 0 ? random.nextInt(3) : 1;
                         copies > 0;
                         copies--) {
-                    metadata.put(key, value(random));
+                    metadata.add(key, new AsciiString(value(random).getBytes(UTF_8)));
                 }
             }
             try {
                 RequestId id = SessionHeaderParser.parse(metadata, false);
-                assertThat(id.session()).hasToString(metadata.get(SESSION));
+                assertThat(id.session()).hasToString(metadata.get(SESSION).toString());
                 assertThat(metadata.get(SEQUENCE)).matches("0*" + id.sequence());
                 outcomes.add("parsed");
             } catch (StatusRuntimeException rejected) {

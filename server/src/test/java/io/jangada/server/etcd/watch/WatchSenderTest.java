@@ -7,11 +7,11 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 
 import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
@@ -32,6 +32,7 @@ import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.handler.codec.http2.Http2Headers;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -309,8 +310,7 @@ final class WatchSenderTest {
     }
 
     /** A gRPC client that takes a given number of writes, with its sender. */
-    private final class Client extends ServerCallStreamObserver<MessageBatch>
-            implements WatchSender.Owner {
+    private final class Client implements ResponseStream<MessageBatch>, WatchSender.Owner {
         final CompletableFuture<Boolean> firstMessage = new CompletableFuture<>();
         final Call call = new Call();
         final CompletableFuture<String> cancelled = new CompletableFuture<>();
@@ -412,19 +412,13 @@ final class WatchSenderTest {
         public void setOnCancelHandler(Runnable handler) {}
 
         @Override
-        public void setCompression(String compression) {}
-
-        @Override
         public void setOnReadyHandler(Runnable handler) {}
 
         @Override
-        public void disableAutoInboundFlowControl() {}
+        public void disableAutoRequest() {}
 
         @Override
         public void request(int count) {}
-
-        @Override
-        public void setMessageCompression(boolean enable) {}
 
         @Override
         public void onError(Throwable cause) {}
@@ -452,6 +446,11 @@ final class WatchSenderTest {
                 callMemory = new CallMemory(memory.newClient(), eventLoop(), 0, () -> false);
             }
             return callMemory;
+        }
+
+        @Override
+        public Http2Headers headers() {
+            throw new UnsupportedOperationException();
         }
 
         @Override

@@ -1,0 +1,69 @@
+package io.jangada.frontend.call;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.AsciiString;
+
+import java.util.concurrent.TimeUnit;
+
+/** Reads the header {@code grpc-timeout}, such as {@code 500m}. */
+final class GrpcTimeout {
+    static final Status EXCEEDED =
+            Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
+    static final long NONE = -1;
+
+    /** gRPC allows 8; etcd's gateway takes what fits into 64 bits. */
+    private static final int DIGITS_MAX = 18;
+
+    /** A longer timeout is as good as none, and would overflow the event loop's clock. */
+    private static final long NANOS_MAX = TimeUnit.DAYS.toNanos(36_500);
+
+    private GrpcTimeout() {}
+
+    /**
+     * Returns the timeout in nanoseconds, or {@link #NONE}.
+     *
+     * @throws StatusRuntimeException if it is malformed
+     */
+    static long nanosOf(Http2Headers headers) {
+        AsciiString timeout = RequestHeaders.value(headers, RequestHeaders.TIMEOUT);
+        if (timeout == null) {
+            return NONE;
+        }
+        int digits = timeout.length() - 1;
+        if (digits < 1 || digits > DIGITS_MAX) {
+            throw malformed(headers);
+        }
+        long amount = 0;
+        for (int i = 0; i < digits; i++) {
+            char digit = timeout.charAt(i);
+            if (digit < '0' || digit > '9') {
+                throw malformed(headers);
+            }
+            amount = amount * 10 + (digit - '0');
+        }
+        TimeUnit unit =
+                switch (timeout.charAt(digits)) {
+                    case 'H' -> TimeUnit.HOURS;
+                    case 'M' -> TimeUnit.MINUTES;
+                    case 'S' -> TimeUnit.SECONDS;
+                    case 'm' -> TimeUnit.MILLISECONDS;
+                    case 'u' -> TimeUnit.MICROSECONDS;
+                    case 'n' -> TimeUnit.NANOSECONDS;
+                    default -> throw malformed(headers);
+                };
+        return Math.min(unit.toNanos(amount), NANOS_MAX);
+    }
+
+    /** The codes are those of etcd's gateway and of its gRPC server. */
+    private static StatusRuntimeException malformed(Http2Headers headers) {
+        return (headers.contains(RequestHeaders.GATEWAY_MARKER)
+                        ? Status.INVALID_ARGUMENT
+                        : Status.INTERNAL)
+                .withDescription(
+                        "malformed grpc-timeout: expected digits and one of the units H, M, S, m,"
+                                + " u, n")
+                .asRuntimeException();
+    }
+}

@@ -1,0 +1,164 @@
+package io.jangada.server.etcd.rpc;
+
+import io.grpc.Status;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.CallerSource;
+import io.jangada.frontend.call.ClientKind;
+import io.jangada.frontend.call.RequestHeaders;
+import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.auth.Caller;
+import io.jangada.node.ReadOutcome;
+import io.jangada.node.Reason;
+import io.jangada.server.etcd.state.AuthTokens;
+import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.LocalTokens;
+import io.jangada.tls.Names;
+
+import org.jspecify.annotations.Nullable;
+
+import java.security.cert.X509Certificate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+
+/**
+ * Identifies the caller by the call's token or, if client certificate authentication is on, by the
+ * common name in the connection's certificate.
+ *
+ * @param certificateAuth whether the common name of a client's certificate is its user name
+ * @param statusRequiresLogin whether only users get the status, the member list and the alarms
+ */
+public record Authenticator(
+        Supplier<AuthStore> auth,
+        AuthTokens tokens,
+        boolean certificateAuth,
+        boolean statusRequiresLogin,
+        BooleanSupplier diskFull) {
+
+    /** The key under which a TLS session keeps its client's name, which is costly to parse. */
+    private static final String COMMON_NAME = "io.jangada.commonName";
+
+    /** The rest of a check that needs current users. It throws the status of a refused call. */
+    interface AfterRead {
+        void check(ReadOutcome outcome);
+    }
+
+    /**
+     * Sets the call's caller, or throws its status. Returns null, unless the call must first wait
+     * for a linearizable read.
+     */
+    @Nullable AfterRead identify(CallContext call, MethodRules rules) {
+        String token = RequestHeaders.token(call.headers());
+        if (token == null) {
+            identifyByCertificate(call);
+            return null;
+        }
+        boolean enabled = auth.get().isEnabled();
+        if (enabled && LocalTokens.isLocal(token)) {
+            return identifyByLocalToken(call, rules, token);
+        }
+        call.setCallerSource(() -> tokens.caller(token));
+        if (!enabled || tokens.caller(token) != null) {
+            return null;
+        }
+        // Status and health must not wait for a login that this member has not applied.
+        if (tokens.isAheadOfApplied(token) && !(rules.isAlwaysServed() && isOpen(rules))) {
+            // A member that is cut off cannot tell whether the token is invalid.
+            return outcome -> refuseIf(isTokenRejected(rules, token), outcome);
+        }
+        return requireValid(rules, token);
+    }
+
+    private void identifyByCertificate(CallContext call) {
+        if (certificateAuth && !call.headers().contains(RequestHeaders.GATEWAY_MARKER)) {
+            String name = commonName(call.sslSession());
+            if (!name.isEmpty()) {
+                call.setCallerSource(() -> new Caller(name, auth.get().revision()));
+            }
+        }
+    }
+
+    /**
+     * A local token is good for a backup, a hash, the status and the member list, and for a
+     * serializable read while the member is not ready. Other calls need a new login, unless a full
+     * disk rules out a better token. They then wait for a linearizable read, which shows whether
+     * the password is current.
+     */
+    private @Nullable AfterRead identifyByLocalToken(
+            CallContext call, MethodRules rules, String token) {
+        CallerSource source = () -> tokens.local().caller(token, auth.get().state());
+        boolean issuedHere = source.caller() != null;
+        // A watch stream opens with any token too, but its create requests need a caller.
+        boolean open = rules.isOpen() && !rules.takesStream();
+        if (issuedHere
+                && (open
+                        || LocalFallback.isBackupOrHash(rules.name())
+                        || ClientSteering.isLocalRead(call))) {
+            call.setCallerSource(source);
+            return null;
+        }
+        if (issuedHere && diskFull.getAsBoolean()) {
+            call.setCallerSource(source);
+            return outcome ->
+                    refuseIf(
+                            outcome instanceof ReadOutcome.Refused || source.caller() == null,
+                            outcome);
+        }
+        call.setCallerSource(() -> null);
+        if (call.clientKind() == ClientKind.GO && rules.takesStream()) {
+            // An invalid token would end its watches. After this it logs in and opens a new stream.
+            throw Status.UNAVAILABLE
+                    .withDescription("the token is from a login without a quorum")
+                    .asRuntimeException();
+        }
+        if (issuedHere && isTokenRejected(rules, token)) {
+            return outcome ->
+                    refuseIf(true, outcome); // Another login helps only once there is a quorum.
+        }
+        return requireValid(rules, token);
+    }
+
+    private static void refuseIf(boolean refused, ReadOutcome outcome) {
+        if (refused) {
+            throw outcome instanceof ReadOutcome.Refused(Reason reason)
+                    ? EtcdError.of(reason).exception()
+                    : EtcdError.INVALID_TOKEN.exception();
+        }
+    }
+
+    private @Nullable AfterRead requireValid(MethodRules rules, String token) {
+        if (isTokenRejected(rules, token)) {
+            throw EtcdError.INVALID_TOKEN.exception();
+        }
+        return null;
+    }
+
+    private boolean isOpen(MethodRules rules) {
+        return rules.isOpen() && !(statusRequiresLogin && rules.showsStatus());
+    }
+
+    private boolean isTokenRejected(MethodRules rules, String token) {
+        return auth.get().isEnabled() && tokens.caller(token) == null && !isOpen(rules);
+    }
+
+    /**
+     * Returns the common name in the client's certificate, or an empty string if it presented none.
+     */
+    public static String commonName(@Nullable SSLSession session) {
+        if (session == null) {
+            return "";
+        }
+        if (session.getValue(COMMON_NAME) instanceof String known) {
+            return known;
+        }
+        try {
+            String name = Names.common((X509Certificate) session.getPeerCertificates()[0]);
+            session.putValue(COMMON_NAME, name);
+            return name;
+        } catch (SSLPeerUnverifiedException unknown) {
+            return "";
+        }
+    }
+}

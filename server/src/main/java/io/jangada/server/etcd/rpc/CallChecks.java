@@ -1,0 +1,124 @@
+package io.jangada.server.etcd.rpc;
+
+import io.jangada.frontend.call.ServiceCall;
+import io.jangada.frontend.call.ServiceMethod;
+import io.jangada.kv.auth.Caller;
+import io.jangada.node.ReadOutcome;
+import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.state.Replica;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * The checks that a call passes before its service, over gRPC and JSON alike, in the order of this
+ * file. They run on the call's event loop and never block. A check refuses a call by throwing its
+ * status. One that has to wait is the last of its method, and continues with the next method.
+ */
+public final class CallChecks {
+    private final RequestExecutor executor;
+    private final Replica replica;
+    private final ReadinessGate readiness;
+    private final OpenCallMonitor openCalls;
+    private final RequireLeaderGate requireLeader;
+    private final AdminBarrier adminBarrier;
+    private final Authenticator authenticator;
+    private final MethodPermissions permissions;
+    private final UserRateLimiter rateLimiter;
+    private final Consumer<ServiceCall> countActivity;
+
+    /**
+     * @param countActivity sees each call whose user is known, even if its rate or its role refuses
+     *     it
+     */
+    public CallChecks(
+            RequestExecutor executor,
+            Duration electionTimeout,
+            Authenticator authenticator,
+            MethodPermissions permissions,
+            UserRateLimiter rateLimiter,
+            Consumer<ServiceCall> countActivity) {
+        this.executor = executor;
+        this.replica = executor.replica();
+        this.openCalls = new OpenCallMonitor(replica);
+        this.readiness = new ReadinessGate(replica, openCalls);
+        this.requireLeader = new RequireLeaderGate(replica, electionTimeout);
+        this.adminBarrier = new AdminBarrier(replica);
+        this.authenticator = authenticator;
+        this.permissions = permissions;
+        this.rateLimiter = rateLimiter;
+        this.countActivity = countActivity;
+    }
+
+    /**
+     * Returns {@code method} behind the checks, which decide by its name.
+     *
+     * @param observe sees each call first, so that metrics and logs include the refused ones
+     */
+    public ServiceMethod guard(ServiceMethod method, Consumer<ServiceCall> observe) {
+        MethodRules rules = MethodRules.of(method.descriptor());
+        return method.withChecks(call -> {
+            observe.accept(call);
+            checkHeaders(call, rules);
+        });
+    }
+
+    private void checkHeaders(ServiceCall call, MethodRules rules) {
+        call.startDeadline();
+        SessionCheck.check(call, rules);
+        // Before the leader's check, because clients end a watch for good when they hear "no
+        // leader".
+        if (replica.readiness().current().isReady()) {
+            checkMember(call, rules);
+        } else {
+            readiness.hold(call, rules, () -> checkMember(call, rules));
+        }
+    }
+
+    private void checkMember(ServiceCall call, MethodRules rules) {
+        if (rules.isMonitored()) {
+            openCalls.watch(call, rules);
+        }
+        requireLeader.check(call, rules);
+        if (!rules.isServedByLearner() && executor.isLearner()) {
+            throw EtcdError.NOT_FOR_LEARNERS.exception();
+        }
+        if (rules.isAdministrative()) {
+            adminBarrier.hold(call, () -> authenticate(call, rules));
+        } else {
+            authenticate(call, rules);
+        }
+    }
+
+    private void authenticate(ServiceCall call, MethodRules rules) {
+        Authenticator.AfterRead recheck = authenticator.identify(call, rules);
+        if (recheck == null) {
+            authorize(call, rules);
+            return;
+        }
+        Consumer<ReadOutcome> resume =
+                outcome ->
+                        call.execute(() ->
+                                call.run(() -> {
+                                    recheck.check(outcome);
+                                    authorize(call, rules);
+                                }));
+        call.submitToNode(() -> replica.read(resume));
+    }
+
+    private void authorize(ServiceCall call, MethodRules rules) {
+        Caller caller = call.caller();
+        countActivity.accept(call);
+        permissions.check(caller, rules);
+        if (rateLimiter.limits(caller.name())) {
+            rateLimiter.serveWithinRate(call, caller.name());
+        } else {
+            call.serve();
+        }
+    }
+
+    /** Ends the open calls that this member can no longer serve. Any thread may call this. */
+    public void reviewOpenCalls() {
+        openCalls.review();
+    }
+}

@@ -1,0 +1,130 @@
+package io.jangada.server.metrics;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.Status;
+import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.CallObserver;
+import io.jangada.frontend.call.RequestHeaders;
+import io.netty.util.AsciiString;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+
+/** Counts calls, messages and bytes under etcd's metric names. */
+public final class GrpcMetrics {
+    private static final AsciiString VERSION = AsciiString.cached("client-api-version");
+
+    private final boolean measuresLatency;
+    private final Map<String, GrpcMethodCounters> methods = new HashMap<>();
+    private final ClientVersionCounters versions = new ClientVersionCounters();
+
+    private final OnDemandLatency keyValueLatency = new OnDemandLatency(System::nanoTime);
+
+    /**
+     * Creates the counters of every method in advance.
+     *
+     * @param allMethods all methods whose calls are counted
+     * @param measuresLatency whether to measure the latency of calls too
+     */
+    public GrpcMetrics(
+            Collection<? extends MethodDescriptor<?, ?>> allMethods, boolean measuresLatency) {
+        this.measuresLatency = measuresLatency;
+        for (MethodDescriptor<?, ?> method : allMethods) {
+            methods.put(method.getFullMethodName(), new GrpcMethodCounters(method));
+        }
+    }
+
+    /** Returns what counts a call of {@code method}, from its start to its status. */
+    public Consumer<CallContext> counterOf(MethodDescriptor<?, ?> method) {
+        GrpcMethodCounters counts = Objects.requireNonNull(methods.get(method.getFullMethodName()));
+        boolean unary = method.getType() == MethodType.UNARY;
+        return call -> {
+            counts.started.increment();
+            versions.count(RequestHeaders.value(call.headers(), VERSION), unary);
+            call.observe(counts);
+            if (measuresLatency) {
+                call.observe(new Stopwatch(counts.latency::record, System.nanoTime()));
+            }
+            if (counts.isKeyValue && keyValueLatency.isMeasuring()) {
+                call.observe(new Stopwatch(keyValueLatency::record, System.nanoTime()));
+            }
+        };
+    }
+
+    private record Stopwatch(LongConsumer onStopped, long startNanos) implements CallObserver {
+        @Override
+        public void onClosed(Status status) {
+            onStopped.accept(System.nanoTime() - startNanos);
+        }
+    }
+
+    /** Returns how many calls of {@code method} have started. */
+    public long startedCalls(MethodDescriptor<?, ?> method) {
+        return Objects.requireNonNull(methods.get(method.getFullMethodName())).started.sum();
+    }
+
+    /** Returns the latency of ranges, puts, deletes and transactions together, for the console. */
+    public OnDemandLatency keyValueLatency() {
+        return keyValueLatency;
+    }
+
+    /** Writes all counters to {@code out}. */
+    public void write(PrometheusWriter out) {
+        versions.write(out);
+        out.counter(
+                "etcd_network_client_grpc_received_bytes_total",
+                "The total number of bytes received from grpc clients.",
+                methods.values().stream().mapToLong(counts -> counts.bytesReceived.sum()).sum());
+        out.counter(
+                "etcd_network_client_grpc_sent_bytes_total",
+                "The total number of bytes sent to grpc clients.",
+                methods.values().stream().mapToLong(counts -> counts.bytesSent.sum()).sum());
+        write(
+                "grpc_server_started_total",
+                "Total number of RPCs started on the server.",
+                counts -> counts.started,
+                out);
+        out.beginCounter(
+                "grpc_server_handled_total",
+                "Total number of RPCs completed on the server, regardless of success or failure.");
+        sorted().forEach(counts -> counts.writeHandled(out));
+        write(
+                "grpc_server_msg_received_total",
+                "Total number of RPC stream messages received on the server.",
+                counts -> counts.received,
+                out);
+        write(
+                "grpc_server_msg_sent_total",
+                "Total number of gRPC stream messages sent by the server.",
+                counts -> counts.sent,
+                out);
+        if (measuresLatency) {
+            out.beginHistogram(
+                    "grpc_server_handling_seconds",
+                    "Histogram of response latency (seconds) of gRPC that had been"
+                            + " application-level handled by the server.");
+            sorted().forEach(counts -> out.histogramSamples(counts.labels, counts.latency));
+        }
+    }
+
+    private void write(
+            String name,
+            String help,
+            Function<GrpcMethodCounters, LongAdder> count,
+            PrometheusWriter out) {
+        out.beginCounter(name, help);
+        sorted().forEach(counts -> out.sample(counts.labels, count.apply(counts).sum()));
+    }
+
+    private Collection<GrpcMethodCounters> sorted() {
+        return new TreeMap<>(methods).values();
+    }
+}
