@@ -8,7 +8,6 @@ import io.netty.util.concurrent.EventExecutor;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -20,20 +19,26 @@ import java.util.function.BooleanSupplier;
  * admitted. Connections with few calls in flight have headroom beyond the limits.
  */
 public final class AdmissionController {
-    private static final String KV = "/etcdserverpb.KV/";
-    private static final Set<String> LIMITED_METHODS =
-            Set.of(
-                    KV + "Range",
-                    KV + "RangeStream",
-                    "/jangadapb.Keys/List",
-                    "/jangadapb.Keys/Usage",
-                    KV + "Put",
-                    KV + "DeleteRange",
-                    KV + "Txn");
+    /** How the calls of a method are limited. */
+    public enum Kind {
+        UNLIMITED,
+        READ,
+        /** A transaction may be read-only, but that is unknown until its request is parsed. */
+        WRITE;
 
-    /** A transaction may be read-only, but that is unknown until its request is parsed. */
-    private static final Set<String> WRITE_METHODS =
-            Set.of(KV + "Put", KV + "DeleteRange", KV + "Txn");
+        public static Kind of(String method) {
+            return switch (method) {
+                case "etcdserverpb.KV/Range",
+                        "etcdserverpb.KV/RangeStream",
+                        "jangadapb.Keys/List",
+                        "jangadapb.Keys/Usage" ->
+                        READ;
+                case "etcdserverpb.KV/Put", "etcdserverpb.KV/DeleteRange", "etcdserverpb.KV/Txn" ->
+                        WRITE;
+                default -> UNLIMITED;
+            };
+        }
+    }
 
     /**
      * This many small calls, or the same number of bytes in larger calls, are admitted however far
@@ -123,16 +128,13 @@ public final class AdmissionController {
         return currentLimit < ConcurrencyLimit.MAX;
     }
 
-    /**
-     * Admits a call, or counts its rejection and returns null.
-     *
-     * @param method the path of the gRPC method
-     */
-    public @Nullable Permit tryAdmit(String method, CallMemory call) {
-        if (!LIMITED_METHODS.contains(method)) {
+    /** Admits a call, or counts its rejection and returns null. */
+    public @Nullable Permit tryAdmit(Kind kind, CallMemory call) {
+        if (kind == Kind.UNLIMITED) {
+
             return new Permit(0, /* inHeadroom= */ false);
         }
-        boolean overloaded = isOverloaded(method);
+        boolean overloaded = isOverloaded(kind);
         if (overloaded && !tryUseHeadroom(call.shareOf(HEADROOM_CALLS))) {
             rejected.increment();
             return null;
@@ -151,10 +153,10 @@ public final class AdmissionController {
                 && usedHeadroom.getAndUpdate(used -> used < level ? used + 1 : used) < level;
     }
 
-    private boolean isOverloaded(String method) {
+    private boolean isOverloaded(Kind kind) {
         boolean full =
                 inFlight.get() >= currentLimit && bytesInFlight.get() >= SMALL_CALLS * SMALL_BYTES;
-        return full || (WRITE_METHODS.contains(method) && writesRejected.getAsBoolean());
+        return full || (kind == Kind.WRITE && writesRejected.getAsBoolean());
     }
 
     int inFlight() {

@@ -13,7 +13,7 @@ import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.http.Dismissal;
-import io.jangada.frontend.http.HttpExchange;
+import io.jangada.frontend.http.Http2Exchange;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.streaming.MessageBatch;
@@ -54,7 +54,7 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
     private boolean starting;
 
     GrpcCall(
-            HttpExchange exchange,
+            Http2Exchange exchange,
             ServiceMethod method,
             AdmissionController.Permit permit,
             int messageBytesMax,

@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.frontend.admission.RequestErrors;
 import io.jangada.frontend.call.ServiceMethod;
+import io.jangada.frontend.http.Http2Exchange;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.HttpHandler;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -26,7 +27,9 @@ public final class GrpcHandler implements HttpHandler {
     private static final Http2Headers TOO_MANY_REQUESTS =
             GrpcHeaders.trailersOnly(RequestErrors.TOO_MANY_REQUESTS.getStatus(), new Metadata());
 
-    private final Map<String, ServiceMethod> methods = new HashMap<>();
+    private record Route(ServiceMethod method, AdmissionController.Kind kind) {}
+
+    private final Map<String, Route> routes = new HashMap<>();
     private final int messageBytesMax;
     private final AdmissionController admission;
     private final HttpHandler fallback;
@@ -43,28 +46,32 @@ public final class GrpcHandler implements HttpHandler {
         this.messageBytesMax = messageBytesMax;
         this.admission = admission;
         this.fallback = fallback;
-        served.forEach(method -> methods.put('/' + method.name(), method));
+        for (ServiceMethod method : served) {
+            routes.put(
+                    '/' + method.name(),
+                    new Route(method, AdmissionController.Kind.of(method.name())));
+        }
     }
 
     public boolean hasMethodAt(String path) {
-        return methods.containsKey(path);
+        return routes.containsKey(path);
     }
 
     @Override
     public void handle(HttpExchange exchange) {
-        ServiceMethod method = methods.get(exchange.target());
+        Route route = routes.get(exchange.target());
         boolean isGrpc = GrpcHeaders.isGrpc(exchange.header(HttpHeaderNames.CONTENT_TYPE));
-        if (method == null && isGrpc && exchange.isHttp2()) {
+        if (route == null && isGrpc && exchange.isHttp2()) {
             String message = "unknown method %.128s".formatted(exchange.target());
             exchange.writeHeaders(unimplemented(message), true);
-        } else if (method == null) {
+        } else if (route == null) {
             fallback.handle(exchange);
         } else if (!isGrpc) {
             exchange.respond(
                     HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
                     HttpExchange.TEXT,
                     "gRPC requires the content type application/grpc; the JSON API is at /v3/");
-        } else if (!exchange.isHttp2()) {
+        } else if (!(exchange instanceof Http2Exchange stream)) {
             // Without TLS, browsers use HTTP/1.1. This keeps web pages away after DNS rebinding.
             exchange.respond(
                     HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED,
@@ -74,7 +81,7 @@ public final class GrpcHandler implements HttpHandler {
             exchange.addResponseHeader(HttpHeaderNames.ALLOW, "POST");
             exchange.respond(HttpResponseStatus.METHOD_NOT_ALLOWED);
         } else {
-            start(exchange, method);
+            start(stream, route);
         }
     }
 
@@ -89,7 +96,7 @@ public final class GrpcHandler implements HttpHandler {
         }
     }
 
-    private void start(HttpExchange exchange, ServiceMethod method) {
+    private void start(Http2Exchange exchange, Route route) {
         String encoding = exchange.header(GrpcHeaders.ENCODING);
         Decompressor decompressor = null;
         if (encoding != null && !encoding.isEmpty() && !encoding.equals("identity")) {
@@ -99,15 +106,14 @@ public final class GrpcHandler implements HttpHandler {
                 return;
             }
         }
-        AdmissionController.Permit permit =
-                admission.tryAdmit(exchange.target(), exchange.memory());
+        AdmissionController.Permit permit = admission.tryAdmit(route.kind, exchange.memory());
         if (permit == null) {
             exchange.markShed();
             // A client that gets a response before its request has ended resets its stream, and
             // too many resets would close its connection.
             exchange.body().skip(() -> exchange.writeHeaders(TOO_MANY_REQUESTS, true));
         } else {
-            new GrpcCall(exchange, method, permit, messageBytesMax, decompressor).start();
+            new GrpcCall(exchange, route.method, permit, messageBytesMax, decompressor).start();
         }
     }
 

@@ -26,14 +26,15 @@ final class GrpcHeaders {
     private static final String CONTENT_TYPE = "application/grpc";
 
     /** The headers that start a response. */
-    static final Http2Headers RESPONSE =
+    static final ReadOnlyHttp2Headers RESPONSE =
             ReadOnlyHttp2Headers.serverHeaders(
                     false,
                     HttpResponseStatus.OK.codeAsText(),
                     HttpHeaderNames.CONTENT_TYPE,
                     AsciiString.cached(CONTENT_TYPE));
 
-    private static final Http2Headers OK =
+    /** The trailers of a call that has succeeded. */
+    static final ReadOnlyHttp2Headers OK =
             ReadOnlyHttp2Headers.trailers(false, STATUS, AsciiString.cached("0"));
 
     private GrpcHeaders() {}

@@ -6,8 +6,8 @@ import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.http.Http2Exchange;
 import io.jangada.frontend.http.HttpExchange;
-import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.frontend.streaming.PieceWriter;
 import io.jangada.frontend.streaming.StreamedMessage;
@@ -29,14 +29,14 @@ import java.util.concurrent.CompletableFuture;
  * event loop.
  */
 final class GrpcResponseWriter {
-    private final HttpExchange exchange;
+    private final Http2Exchange exchange;
     private boolean headersSent;
     private boolean finished;
 
     /** What follows the streamed message that is being written; null if there is none. */
     private @Nullable Queue<Runnable> afterStreamed;
 
-    GrpcResponseWriter(HttpExchange exchange) {
+    GrpcResponseWriter(Http2Exchange exchange) {
         this.exchange = exchange;
     }
 
@@ -46,8 +46,18 @@ final class GrpcResponseWriter {
 
     /** Writes the only message of a response, and its status. */
     void writeLastMessage(Object message) {
-        writeMessage(message, null);
-        close(Status.OK, new Metadata());
+        if (message instanceof StreamedMessage streamed) {
+            writeMessage(streamed, null);
+            close(Status.OK, new Metadata());
+            return;
+        }
+        try {
+            byte[] framed = frame((MessageLite) message);
+            exchange.writeWhole(GrpcHeaders.RESPONSE, framed, GrpcHeaders.OK);
+            finished = true;
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            close(CallContext.logFailure(fault), new Metadata());
+        }
     }
 
     /**
@@ -71,7 +81,7 @@ final class GrpcResponseWriter {
             data =
                     message instanceof MessageBatch batch
                             ? batch.encode(exchange.allocator())
-                            : frame((MessageLite) message);
+                            : Unpooled.wrappedBuffer(frame((MessageLite) message));
         } catch (RuntimeException | OutOfMemoryError fault) {
             close(CallContext.logFailure(fault), new Metadata());
             return;
@@ -90,26 +100,20 @@ final class GrpcResponseWriter {
         }
     }
 
-    /** A long message waits on the heap, and takes direct memory only as the socket takes it. */
-    private ByteBuf frame(MessageLite message) {
+    /** A message waits on the heap, and takes direct memory only as the socket takes it. */
+    private static byte[] frame(MessageLite message) {
         int bytes = message.getSerializedSize();
-        int framed = MessageDeframer.PREFIX_BYTES + bytes;
-        ByteBuf data =
-                bytes <= CallMemory.INCLUDED_BYTES
-                        ? exchange.allocator().directBuffer(framed)
-                        : Unpooled.wrappedBuffer(new byte[framed]).clear();
-        data.writeByte(0).writeInt(bytes);
+        byte[] framed = new byte[MessageDeframer.PREFIX_BYTES + bytes];
         try {
-            CodedOutputStream out =
-                    CodedOutputStream.newInstance(data.nioBuffer(data.writerIndex(), bytes));
+            CodedOutputStream out = CodedOutputStream.newInstance(framed);
+            out.writeRawByte((byte) 0);
+            out.writeFixed32NoTag(Integer.reverseBytes(bytes)); // big-endian
             message.writeTo(out);
-            out.flush();
         } catch (IOException impossible) {
-            data.release();
             throw new UncheckedIOException(
                     "the response is longer than its computed size", impossible);
         }
-        return data.writerIndex(data.writerIndex() + bytes);
+        return framed;
     }
 
     /** A message that fails half-way ends the call with trailers in its middle. */

@@ -56,6 +56,7 @@ final class ClientConnection {
     volatile @Nullable SslHandler tls;
 
     private final Runnable flush = this::flush;
+    private @Nullable WriteSlicer slicer;
     private boolean flushScheduled;
     private long writes;
     private long refusedBytes;
@@ -86,6 +87,14 @@ final class ClientConnection {
         return channel.remoteAddress() instanceof InetSocketAddress remote
                 ? remote.getAddress()
                 : InetAddress.getLoopbackAddress();
+    }
+
+    /** Call this only when the protocol is known. */
+    WriteSlicer slicer() {
+        if (slicer == null) {
+            slicer = WriteSlicer.install(channel);
+        }
+        return slicer;
     }
 
     /** See {@link RefusalListener#onRejected}. */

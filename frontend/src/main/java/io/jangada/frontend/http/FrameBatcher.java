@@ -120,8 +120,11 @@ final class FrameBatcher extends ChannelOutboundHandlerAdapter {
 
     private void complete(List<ChannelPromise> promises, @Nullable Throwable failure) {
         unsentFrames -= promises.size();
-        for (ChannelPromise promise : promises) {
-            boolean _ = failure == null ? promise.trySuccess() : promise.tryFailure(failure);
+        for (int i = 0; i < promises.size(); i++) {
+            ChannelPromise promise = promises.get(i);
+            if (!promise.isVoid()) {
+                boolean _ = failure == null ? promise.trySuccess() : promise.tryFailure(failure);
+            }
         }
     }
 

@@ -3,16 +3,18 @@ package io.jangada.frontend.http;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.concurrent.Future;
 
 import java.util.concurrent.TimeUnit;
 
 /** An exchange on one HTTP/2 stream. It ends when the stream closes. */
-final class Http2Exchange extends HttpExchange {
+public final class Http2Exchange extends HttpExchange {
     private final Http2Handler http2;
     private final ChannelHandlerContext context;
     private final Http2Stream stream;
@@ -51,12 +53,42 @@ final class Http2Exchange extends HttpExchange {
 
     @Override
     Future<?> sendData(ByteBuf data, boolean last) {
-        if (data.readableBytes() > WriteSlicer.SLICE_BYTES) {
+        noteWait(data.readableBytes());
+        return output.slicer.writeSliced(
+                data, output, (slice, end) -> sendSlice(slice, end && last));
+    }
+
+    /**
+     * Writes a whole response that ends with trailers, as gRPC's do.
+     *
+     * @param body not empty
+     */
+    public void writeWhole(
+            ReadOnlyHttp2Headers headers, byte[] body, ReadOnlyHttp2Headers trailers) {
+        if (isResponseClosed() || stream.isResetSent()) {
+            return;
+        }
+        noteWait(body.length);
+        ChannelFuture _ =
+                http2.encoder()
+                        .frameWriter()
+                        .writeHeaders(
+                                context, stream.id(), headers, 0, false, context.voidPromise());
+        stream.headersSent(/* isInformational= */ false);
+        ChannelPromise written = context.newPromise();
+        output.track(written, body.length);
+        http2.encoder()
+                .flowController()
+                .addFlowControlled(
+                        stream, new LastMessage(http2, stream, output, body, trailers, written));
+        afterWrite(written, true);
+    }
+
+    private void noteWait(int bytes) {
+        if (bytes > WriteSlicer.SLICE_BYTES) {
             // Short responses, the common case, save this allocation.
             memory().setWaitsForConnection(this::waitsForConnection);
         }
-        return output.slicer.writeSliced(
-                data, output, (slice, end) -> sendSlice(slice, end && last));
     }
 
     private boolean waitsForConnection() {

@@ -20,9 +20,7 @@ import java.net.InetAddress;
 import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 import javax.net.ssl.SSLSession;
@@ -37,6 +35,8 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
 
     private static final int HEADER_ENTRY_BYTES = 96;
 
+    private record EndAction(Runnable action, @Nullable EndAction earlier) {}
+
     final ClientConnection connection;
     final RequestBody body;
     final ResponseOutput output;
@@ -45,8 +45,10 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     private Http2Headers headers;
     private final String target;
     private final boolean head;
-    private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
-    private final AtomicInteger queuedTasks = new AtomicInteger();
+    // Written under this object's lock.
+    private volatile boolean ended;
+    private volatile int queuedTasks;
+    private @Nullable EndAction lastEndAction;
     private @Nullable Http2Headers extraResponseHeaders;
 
     /** Whether the response was finished or abandoned, so that nothing more is written. */
@@ -69,7 +71,7 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
         this.output = new ResponseOutput(this);
     }
 
-    /** A header is kept as it has arrived, and again as gRPC's metadata. */
+    /** A header is kept as it has arrived, and a call may keep a copy. */
     private static long heapBytesOf(Http2Headers headers) {
         long bytes = 0;
         for (Map.Entry<CharSequence, CharSequence> header : headers) {
@@ -187,16 +189,20 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
      * that is possible. Thread-safe.
      */
     public final void runInOrder(Runnable task) {
-        if (queuedTasks.get() == 0 && eventLoop().inEventLoop()) {
+        if (queuedTasks == 0 && eventLoop().inEventLoop()) {
             task.run();
             return;
         }
-        queuedTasks.incrementAndGet();
+        addQueuedTasks(1);
         eventLoop()
                 .execute(() -> {
-                    queuedTasks.decrementAndGet();
+                    addQueuedTasks(-1);
                     runGuarded(task);
                 });
+    }
+
+    private synchronized void addQueuedTasks(int tasks) {
+        queuedTasks += tasks;
     }
 
     /**
@@ -297,7 +303,11 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
         return head;
     }
 
-    private void afterWrite(Future<?> written, boolean last) {
+    final boolean isResponseClosed() {
+        return responseClosed;
+    }
+
+    final void afterWrite(Future<?> written, boolean last) {
         connection.scheduleFlush();
         if (last) {
             responseClosed = true;
@@ -337,12 +347,18 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
 
     /** Returns whether the whole response was sent or the client has gone. Thread-safe. */
     public final boolean hasEnded() {
-        return ended.isDone();
+        return ended;
     }
 
-    /** Runs {@code action} when the exchange has ended. Thread-safe. */
+    /** Runs {@code action} when the exchange has ended, before the earlier ones. Thread-safe. */
     public final void whenEnded(Runnable action) {
-        CompletableFuture<?> _ = ended.thenRun(() -> runGuarded(action));
+        synchronized (this) {
+            if (!ended) {
+                lastEndAction = new EndAction(action, lastEndAction);
+                return;
+            }
+        }
+        runGuarded(action);
     }
 
     abstract Future<?> sendHeaders(Http2Headers response, boolean last);
@@ -385,9 +401,18 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     final void end() {
         responseClosed = true;
         body.discard();
-        ended.complete(null);
+        for (EndAction next = markEnded(); next != null; next = next.earlier) {
+            runGuarded(next.action);
+        }
         body.updateTransfer();
         memory.close();
+    }
+
+    private synchronized @Nullable EndAction markEnded() {
+        EndAction last = lastEndAction;
+        lastEndAction = null;
+        ended = true;
+        return last;
     }
 
     private void runGuarded(Runnable task) {

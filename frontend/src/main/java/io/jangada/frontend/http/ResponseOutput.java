@@ -25,7 +25,7 @@ final class ResponseOutput {
     private int unsentWrites;
 
     ResponseOutput(HttpExchange exchange) {
-        this.slicer = WriteSlicer.of(exchange.connection.channel);
+        this.slicer = exchange.connection.slicer();
         if (!exchange.isHttp2()) {
             slicer.reportTo(this);
         }

@@ -8,7 +8,6 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.codec.http.HttpResponseEncoder;
-import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.Future;
 
 import org.jspecify.annotations.Nullable;
@@ -26,9 +25,6 @@ final class WriteSlicer extends ChannelOutboundHandlerAdapter {
 
     private static final int KERNEL_UNSENT_BYTES_MAX = 128 << 10;
 
-    private static final AttributeKey<WriteSlicer> KEY =
-            AttributeKey.valueOf(WriteSlicer.class, "slicer");
-
     /** Writes a slice and releases it. */
     interface Sink {
         Future<?> write(ByteBuf slice, boolean last);
@@ -41,18 +37,15 @@ final class WriteSlicer extends ChannelOutboundHandlerAdapter {
 
     private WriteSlicer() {}
 
-    /** Returns the slicer of a connection whose protocol is known, and installs it on first use. */
-    static WriteSlicer of(Channel channel) {
-        WriteSlicer slicer = channel.attr(KEY).get();
-        if (slicer == null) {
-            slicer = new WriteSlicer();
-            channel.attr(KEY).set(slicer);
-            limitKernelQueue(channel);
-            ChannelHandlerContext http1 = channel.pipeline().context(HttpResponseEncoder.class);
-            if (http1 != null) {
-                channel.pipeline().addBefore(http1.name(), null, slicer);
-            }
+    /** Returns a new slicer for a connection whose protocol is known. */
+    static WriteSlicer install(Channel channel) {
+        WriteSlicer slicer = new WriteSlicer();
+        limitKernelQueue(channel);
+        ChannelHandlerContext http1 = channel.pipeline().context(HttpResponseEncoder.class);
+        if (http1 != null) {
+            channel.pipeline().addBefore(http1.name(), null, slicer);
         }
+
         return slicer;
     }
 
@@ -100,7 +93,8 @@ final class WriteSlicer extends ChannelOutboundHandlerAdapter {
         return written;
     }
 
-    private void count(Future<?> written, int bytes, ResponseOutput owner) {
+    /** Reports the bytes of a slice when the socket has taken it. */
+    void count(Future<?> written, int bytes, ResponseOutput owner) {
         Future<?> _ =
                 written.addListener(result -> {
                     if (result.isSuccess()) {

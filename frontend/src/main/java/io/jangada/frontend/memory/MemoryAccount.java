@@ -282,7 +282,7 @@ public final class MemoryAccount {
             }
             granted = serveWaiters();
         }
-        granted.forEach(Runnable::run);
+        runAll(granted);
         return resized;
     }
 
@@ -303,7 +303,7 @@ public final class MemoryAccount {
             move(reservation, bytes);
             granted = serveWaiters();
         }
-        granted.forEach(Runnable::run);
+        runAll(granted);
         return true;
     }
 
@@ -356,7 +356,7 @@ public final class MemoryAccount {
             move(reservation, bytes);
             granted = serveWaiters();
         }
-        granted.forEach(Runnable::run);
+        runAll(granted);
     }
 
     void expedite(Reservation reservation) {
@@ -368,7 +368,7 @@ public final class MemoryAccount {
             }
             granted = serveWaiters();
         }
-        granted.forEach(Runnable::run);
+        runAll(granted);
     }
 
     boolean cancelWait(Reservation reservation) {
@@ -382,7 +382,7 @@ public final class MemoryAccount {
             endWait(reservation, /* served= */ false);
             granted = serveWaiters();
         }
-        granted.forEach(Runnable::run);
+        runAll(granted);
         return true;
     }
 
@@ -447,6 +447,13 @@ public final class MemoryAccount {
         bytesAboveFloors += lane.bytesAboveFloor();
         lane.lifoBytes += reservation.grantedInLifoTurn ? bytes : 0;
         borrowedBytes += lane.borrowedBytes();
+    }
+
+    /** Without an iterator, because each call of a client gets here twice. */
+    private static void runAll(List<Runnable> granted) {
+        for (int i = 0; i < granted.size(); i++) {
+            granted.get(i).run();
+        }
     }
 
     private List<Runnable> serveWaiters() {

@@ -6,6 +6,7 @@ import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
+import io.jangada.kv.Compare;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
@@ -198,15 +199,24 @@ final class KvRead {
     }
 
     private static boolean readsSingleKeys(Operation operation) {
-        return operation instanceof Txn txn
-                ? txn.compares().stream().allMatch(compare -> compare.span().isSingleKey())
-                        && areSingleKeys(txn.success())
-                        && areSingleKeys(txn.failure())
-                : isSingleKey(operation);
+        if (!(operation instanceof Txn txn)) {
+            return isSingleKey(operation);
+        }
+        for (Compare compare : txn.compares()) {
+            if (!compare.span().isSingleKey()) {
+                return false;
+            }
+        }
+        return areSingleKeys(txn.success()) && areSingleKeys(txn.failure());
     }
 
     private static boolean areSingleKeys(List<Operation> operations) {
-        return operations.stream().allMatch(KvRead::isSingleKey);
+        for (Operation operation : operations) {
+            if (!isSingleKey(operation)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static boolean isSingleKey(Operation operation) {

@@ -16,6 +16,7 @@ import io.jangada.kv.Range;
 import io.jangada.kv.Span;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
+import io.jangada.kv.internal.record.ApiAccess;
 import io.jangada.server.etcd.state.EtcdError;
 
 import java.util.ArrayList;
@@ -126,10 +127,10 @@ public final class RequestMapper {
     }
 
     public static Key key(ByteString bytes) {
-        return bytes.isEmpty() ? Key.EMPTY : Key.copyOf(bytes.asReadOnlyByteBuffer());
+        return bytes.isEmpty() ? Key.EMPTY : ApiAccess.get().key(bytes.toByteArray());
     }
 
     private static Value value(ByteString bytes) {
-        return bytes.isEmpty() ? Value.EMPTY : Value.copyOf(bytes.asReadOnlyByteBuffer());
+        return bytes.isEmpty() ? Value.EMPTY : ApiAccess.get().value(bytes.toByteArray());
     }
 }
