@@ -24,8 +24,10 @@ final class WaitingReads {
 
     /** Starts a turn of the apply thread. Later reads wait for the next, so each turn ends. */
     synchronized void admit() {
-        admitted.addAll(incoming);
-        incoming.clear();
+        if (!incoming.isEmpty()) {
+            admitted.addAll(incoming);
+            incoming.clear();
+        }
     }
 
     synchronized @Nullable Read pollReadable(long lastApplied) {

@@ -32,12 +32,20 @@ final class ThreadPart implements PlacedPart {
 
     private void run() {
         Part part = spec.part();
+        boolean worked = false;
         while (!stopped) {
             // The embedder's code may have set the flag, and parking would then return at once.
             Thread.interrupted();
-            if (!part.turn()) {
-                spec.signal().await(part.patience(spec.idleNanosMax()));
+            if (part.turn()) {
+                worked = true;
+                continue;
             }
+            long nanos = part.patience(spec.idleNanosMax());
+            if (worked) { // A part that only a timer has woken expects no producer.
+                worked = false;
+                spec.signal().yieldUnlessRaised();
+            }
+            spec.signal().await(nanos);
         }
     }
 

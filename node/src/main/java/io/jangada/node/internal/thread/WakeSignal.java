@@ -56,13 +56,16 @@ public final class WakeSignal implements Runnable {
         };
     }
 
-    /** Waits until the signal is raised or {@code nanos} have passed, then clears it. */
+    /** With all cores busy, a producer often queues more work meanwhile, which saves a park. */
     @SuppressWarnings("ThreadPriorityCheck") // The yield only saves time.
-    void await(long nanos) {
+    void yieldUnlessRaised() {
         if (!raised) {
-            // With all cores busy, a producer often queues work meanwhile, which saves a park.
             Thread.yield();
         }
+    }
+
+    /** Waits until the signal is raised or {@code nanos} have passed, then clears it. */
+    void await(long nanos) {
         Thread thread = Thread.currentThread();
         if (arm(() -> LockSupport.unpark(thread))) {
             LockSupport.parkNanos(this, nanos);
