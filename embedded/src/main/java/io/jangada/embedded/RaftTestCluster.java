@@ -1,11 +1,11 @@
 package io.jangada.embedded;
 
-import io.grpc.ManagedChannel;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.LoopbackNetwork;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.host.LogLimits;
 import io.jangada.node.StateMachine;
+import io.jangada.transport.internal.socket.PeerConnection;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -276,11 +276,11 @@ public final class RaftTestCluster<M extends StateMachine<R>, R> implements Auto
                     "a partition needs some but not all of the members %s, was %s"
                             .formatted(addresses.keySet(), side));
         }
-        List<ManagedChannel> cut = network.separate(side);
+        List<PeerConnection> cut = network.separate(side);
         await(
                 "the connections to close",
                 WAIT_TIMEOUT,
-                () -> cut.stream().allMatch(ManagedChannel::isTerminated));
+                () -> cut.stream().allMatch(LoopbackNetwork::isClosed));
     }
 
     /** Ends the partition, if there is one. The members then reconnect by themselves. */

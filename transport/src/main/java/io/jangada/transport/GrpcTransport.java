@@ -1,6 +1,5 @@
 package io.jangada.transport;
 
-import io.grpc.Server;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport;
 import io.jangada.node.boot.BootGuard;
@@ -20,6 +19,7 @@ import io.jangada.transport.internal.handshake.RateLimitedLog;
 import io.jangada.transport.internal.socket.GrpcVersions;
 import io.jangada.transport.internal.socket.PeerSocketsAdapter;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.SocketHandle;
 import io.jangada.transport.internal.socket.TransportHost;
 import io.jangada.transport.internal.socket.TransportSockets;
 
@@ -72,7 +72,7 @@ public final class GrpcTransport implements Transport {
     private volatile Answerer requestHandler = (member, bytes, callback) -> callback.accept(null);
     private volatile ObjLongConsumer<ServerId> roundTripListener = (member, value) -> {};
     private boolean closing;
-    private @Nullable Server server;
+    private @Nullable SocketHandle server;
 
     /**
      * Creates a transport, which opens no socket until {@link #start}.
@@ -177,13 +177,14 @@ public final class GrpcTransport implements Transport {
         updateConnections();
     }
 
-    private Server listen(PeerService inbound) {
+    private SocketHandle listen(PeerService inbound) {
         try {
-            // This channel never connects. It shows here, and not later on an event loop, whether
+            // This connection never connects. It shows here, and not later on an event loop,
+            // whether
             // gRPC's client side links.
             Address own = settings.listen().getFirst();
-            sockets.newPeerChannel(settings, own, loops.handshake()).shutdownNow();
-            return sockets.newServer(settings, inbound.definition()).start();
+            sockets.connect(settings, own, loops.handshake()).close();
+            return sockets.listen(settings, inbound.handlers());
         } catch (IOException failure) {
             throw new UncheckedIOException(
                     "cannot listen for peers on " + settings.listen(), failure);
@@ -393,7 +394,7 @@ public final class GrpcTransport implements Transport {
                 groups.isEmpty()
                         || loops.awaitHandshakeLoop(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         if (server != null) {
-            server.shutdownNow();
+            server.close();
         }
         if (sockets.isInEventLoop(loops.raft())) {
             // The ports are free. The connections end only after the caller has returned to its
@@ -419,9 +420,7 @@ public final class GrpcTransport implements Transport {
     private boolean awaitServerAndChannels() {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_TIMEOUT_SECONDS);
         try {
-            boolean ended =
-                    server == null
-                            || server.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            boolean ended = server == null || server.awaitClosed(deadlineNanos - System.nanoTime());
             for (ConnectionGroup group : groups.values()) {
                 ended &= group.awaitClosed(deadlineNanos);
             }

@@ -1,21 +1,19 @@
 package io.jangada.transport;
 
-import io.grpc.Metadata;
-import io.grpc.Server;
-import io.grpc.ServerCall;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.node.Frame;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.internal.codec.ConnectionType;
-import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.codec.FrameReader;
 import io.jangada.transport.internal.codec.PeerProtocol;
 import io.jangada.transport.internal.handshake.HelloExchange;
-import io.jangada.transport.internal.socket.GrpcSockets;
+import io.jangada.transport.internal.socket.InboundStream;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.SocketHandle;
+import io.jangada.transport.internal.socket.StreamListener;
+import io.jangada.transport.internal.socket.TransportSockets;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -33,14 +31,13 @@ import java.util.concurrent.TimeUnit;
  */
 final class FakePeer implements AutoCloseable {
     final Map<ConnectionType, BlockingQueue<Frame>> received = new ConcurrentHashMap<>();
-    final Map<ConnectionType, BlockingQueue<ServerCall<FrameBatch, FrameBatch>>> streams =
-            new ConcurrentHashMap<>();
+    final Map<ConnectionType, BlockingQueue<InboundStream>> streams = new ConcurrentHashMap<>();
     private final Set<ConnectionType> unread;
     private volatile Set<ConnectionType> unknown;
     private final ServerId from;
     private final TestTransport member;
-    private final PeerSockets sockets = new ShadedPeerSockets();
-    private final Server server;
+    private final TransportSockets sockets = new ShadedPeerSockets();
+    private final SocketHandle server;
 
     FakePeer(TransportSettings settings, Set<ConnectionType> unread, Set<ConnectionType> unknown)
             throws IOException {
@@ -54,21 +51,15 @@ final class FakePeer implements AutoCloseable {
         member = new TestTransport(settings);
         HelloExchange hellos = TestTransport.newHelloExchange(settings, member);
         server =
-                GrpcSockets.serverBuilder(settings, sockets)
-                        .addService(
-                                ServerServiceDefinition.builder(PeerProtocol.SERVICE)
-                                        .addMethod(
-                                                PeerProtocol.FRAMES,
-                                                (call, headers) ->
-                                                        handleVerdict(
-                                                                call, hellos.verify(headers, null)))
-                                        .build())
-                        .build()
-                        .start();
+                sockets.listen(
+                        settings,
+                        Map.of(
+                                PeerProtocol.FRAMES,
+                                (call, headers) ->
+                                        handleVerdict(call, hellos.verify(headers, null))));
     }
 
-    private ServerCall.Listener<FrameBatch> handleVerdict(
-            ServerCall<FrameBatch, FrameBatch> call, HelloExchange.Verdict verdict) {
+    private StreamListener handleVerdict(InboundStream call, HelloExchange.Verdict verdict) {
         return switch (verdict) {
             case HelloExchange.Accepted(_, ConnectionType type, _, _, _)
                     when !unknown.contains(type) ->
@@ -80,33 +71,28 @@ final class FakePeer implements AutoCloseable {
         };
     }
 
-    private static ServerCall.Listener<FrameBatch> refuse(
-            ServerCall<FrameBatch, FrameBatch> call, String why) {
-        call.close(Status.FAILED_PRECONDITION.withDescription(why), new Metadata());
-        return new ServerCall.Listener<>() {};
+    private static StreamListener refuse(InboundStream call, String why) {
+        return call.refuse(Status.FAILED_PRECONDITION.withDescription(why));
     }
 
-    private ServerCall.Listener<FrameBatch> accept(
-            ServerCall<FrameBatch, FrameBatch> call, ConnectionType type) {
-        call.sendHeaders(new Metadata());
+    private StreamListener accept(InboundStream call, ConnectionType type) {
+        call.accept();
         if (!unread.contains(type)) {
-            call.request(1);
+            call.resume();
         }
         of(streams, type).add(call);
-        return new ServerCall.Listener<>() {
+        return new StreamListener() {
             @Override
-            public void onMessage(FrameBatch batch) {
+            public boolean onMessage(Bytes batch) {
                 of(received, type).addAll(frames(batch));
-                call.request(1);
+                return true;
             }
         };
     }
 
-    private List<Frame> frames(FrameBatch batch) {
+    private List<Frame> frames(Bytes batch) {
         try {
-            return batch instanceof FrameBatch.Incoming(Bytes bytes)
-                    ? FrameReader.read(bytes, from, TestTransport.LIMITS)
-                    : List.of();
+            return FrameReader.read(batch, from, TestTransport.LIMITS);
         } catch (Malformed malformed) {
             throw new AssertionError(malformed);
         }
@@ -123,7 +109,7 @@ final class FakePeer implements AutoCloseable {
     }
 
     /** Waits for the next stream of this connection type. */
-    ServerCall<FrameBatch, FrameBatch> nextStream(ConnectionType type) throws InterruptedException {
+    InboundStream nextStream(ConnectionType type) throws InterruptedException {
         return TestTransport.required(of(streams, type).poll(20, TimeUnit.SECONDS));
     }
 
@@ -134,7 +120,7 @@ final class FakePeer implements AutoCloseable {
 
     @Override
     public void close() {
-        server.shutdownNow();
+        server.close();
         member.close();
         boolean ended = sockets.shutdown(Duration.ofSeconds(10));
         if (!ended) {

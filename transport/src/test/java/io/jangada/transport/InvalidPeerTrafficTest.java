@@ -9,7 +9,6 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
@@ -18,9 +17,11 @@ import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 import io.jangada.transport.internal.codec.ConnectionType;
-import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.codec.FrameReaderTest;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.codec.StreamMessage;
+import io.jangada.transport.internal.socket.GrpcFormat;
 import io.jangada.transport.internal.socket.GrpcLogThrottle;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
@@ -135,22 +136,20 @@ class InvalidPeerTrafficTest {
     }
 
     /** Sends these headers and messages, and returns the status with which the stream ends. */
-    private Status closingStatus(
-            MethodDescriptor<FrameBatch, FrameBatch> method, Metadata headers, byte[]... messages) {
+    private Status closingStatus(String method, Headers headers, byte[]... messages) {
         CompletableFuture<Status> end = new CompletableFuture<>();
-        ClientCall<FrameBatch, FrameBatch> call = open(method, headers, end);
+        ClientCall<StreamMessage, StreamMessage> call = open(method, headers, end);
         call.request(1);
         for (byte[] message : messages) {
-            call.sendMessage(new FrameBatch.Incoming(Bytes.copyOf(message)));
+            call.sendMessage(new StreamMessage.Encoded(Bytes.copyOf(message)));
         }
         return end.orTimeout(20, TimeUnit.SECONDS).join();
     }
 
-    private ClientCall<FrameBatch, FrameBatch> open(
-            MethodDescriptor<FrameBatch, FrameBatch> method,
-            Metadata headers,
-            CompletableFuture<Status> end) {
-        ClientCall<FrameBatch, FrameBatch> call = channel.newCall(method, CallOptions.DEFAULT);
+    private ClientCall<StreamMessage, StreamMessage> open(
+            String method, Headers headers, CompletableFuture<Status> end) {
+        ClientCall<StreamMessage, StreamMessage> call =
+                channel.newCall(GrpcFormat.method(method), CallOptions.DEFAULT);
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
@@ -158,11 +157,11 @@ class InvalidPeerTrafficTest {
                         end.complete(status);
                     }
                 },
-                headers);
+                GrpcFormat.toMetadata(headers));
         return call;
     }
 
-    private Metadata hello() {
+    private Headers hello() {
         return TestTransport.newHelloExchange(settingsA, b)
                 .helloHeaders(TestTransport.id(2), ConnectionType.CONTROL, 150);
     }
@@ -180,14 +179,13 @@ class InvalidPeerTrafficTest {
 
     @Test
     void unknownMethodIsUnimplemented() {
-        MethodDescriptor<FrameBatch, FrameBatch> other =
-                PeerProtocol.FRAMES.toBuilder().setFullMethodName("etcdserverpb.KV/Range").build();
+        String other = "etcdserverpb.KV/Range";
         assertThat(closingStatus(other, hello()).getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
     }
 
     @Test
     void refusesStreamWithoutHello() {
-        Status end = closingStatus(PeerProtocol.FRAMES, new Metadata(), new byte[100]);
+        Status end = closingStatus(PeerProtocol.FRAMES, new Headers(), new byte[100]);
         assertThat(end.getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
         assertThat(end.getDescription()).isEqualTo("the call has no hello header");
         assertThat(b.inbox).isEmpty();
@@ -238,7 +236,7 @@ class InvalidPeerTrafficTest {
         open(PeerProtocol.FRAMES, hello(), older).request(1);
         Await.until(() -> b.traffic().activeIn() == 1);
         CompletableFuture<Status> newer = new CompletableFuture<>();
-        ClientCall<FrameBatch, FrameBatch> call = open(PeerProtocol.FRAMES, hello(), newer);
+        ClientCall<StreamMessage, StreamMessage> call = open(PeerProtocol.FRAMES, hello(), newer);
         Status end = older.orTimeout(20, TimeUnit.SECONDS).join();
         assertThat(end.getCode()).isEqualTo(Status.Code.ABORTED);
         assertThat(b.traffic().activeIn()).isEqualTo(1);
@@ -285,17 +283,21 @@ class InvalidPeerTrafficTest {
 
     @Test
     void rejectsMalformedQuestion() {
-        Metadata hello =
+        Headers hello =
                 TestTransport.newHelloExchange(settingsA, b)
                         .helloHeaders(TestTransport.id(2), ConnectionType.CONTROL, 0);
         Channel withHello =
                 ClientInterceptors.intercept(
-                        channel, MetadataUtils.newAttachHeadersInterceptor(hello));
+                        channel,
+                        MetadataUtils.newAttachHeadersInterceptor(GrpcFormat.toMetadata(hello)));
         Bytes truncated = Bytes.copyOf(new byte[] {0x0a, 5, 1});
 
         assertThatThrownBy(() ->
                         ClientCalls.blockingUnaryCall(
-                                withHello, PeerProtocol.ASK, CallOptions.DEFAULT, truncated))
+                                withHello,
+                                GrpcFormat.method(PeerProtocol.ASK),
+                                CallOptions.DEFAULT,
+                                new StreamMessage.Encoded(truncated)))
                 .isInstanceOf(StatusRuntimeException.class)
                 .hasMessageStartingWith("INVALID_ARGUMENT: a protobuf field extends");
     }

@@ -18,11 +18,13 @@ import io.jangada.tls.Names;
 import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
 import io.jangada.transport.internal.codec.ConnectionType;
-import io.jangada.transport.internal.codec.FrameBatch;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.codec.StreamMessage;
 import io.jangada.transport.internal.connection.OutboundConnection;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.PeerDirectory;
+import io.jangada.transport.internal.socket.GrpcFormat;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 import io.jangada.transport.internal.socket.TransportSockets;
@@ -218,8 +220,8 @@ final class PeerTlsTest {
                         .build();
         try (TestTransport silent = new TestTransport(by)) {
             CompletableFuture<Status> end = new CompletableFuture<>();
-            ClientCall<FrameBatch, FrameBatch> call =
-                    channel.newCall(PeerProtocol.FRAMES, CallOptions.DEFAULT);
+            ClientCall<StreamMessage, StreamMessage> call =
+                    channel.newCall(GrpcFormat.method(PeerProtocol.FRAMES), CallOptions.DEFAULT);
             call.start(
                     new ClientCall.Listener<>() {
                         @Override
@@ -227,8 +229,10 @@ final class PeerTlsTest {
                             end.complete(status);
                         }
                     },
-                    TestTransport.newHelloExchange(by, silent)
-                            .helloHeaders(TestTransport.id(2), ConnectionType.CONTROL, 150));
+                    GrpcFormat.toMetadata(
+                            TestTransport.newHelloExchange(by, silent)
+                                    .helloHeaders(
+                                            TestTransport.id(2), ConnectionType.CONTROL, 150)));
             call.request(1);
             return end.orTimeout(20, TimeUnit.SECONDS).join();
         } finally {
@@ -296,7 +300,7 @@ final class PeerTlsTest {
     }
 
     /** The hello of member 1 when its configuration at {@code index} puts it at {@code host}. */
-    private Metadata helloFrom(int host, long index) throws IOException {
+    private Headers helloFrom(int host, long index) throws IOException {
         TransportSettings settingsA = settings(1, tls(authority, 1));
         try (TestTransport a = new TestTransport(settingsA)) {
             PeerDirectory directory =

@@ -2,7 +2,6 @@ package io.jangada.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.node.Frame;
 import io.jangada.raft.Message;
@@ -67,7 +66,7 @@ class SnapshotConnectionTest {
                 TestTransport a = new TestTransport(settingsA).start()) {
             a.awaitConnected();
             b.nextStream(ConnectionType.SNAPSHOT)
-                    .close(Status.ABORTED.withDescription("broken on purpose"), new Metadata());
+                    .close(Status.ABORTED.withDescription("broken on purpose"));
             b.nextStream(ConnectionType.SNAPSHOT);
             assertThat(a.lost).isEmpty();
             assertThat(a.traffic().failures()).isEqualTo(1);

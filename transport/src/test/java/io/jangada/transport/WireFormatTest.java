@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 
-import io.grpc.Metadata;
 import io.jangada.node.boot.Boot;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.boot.Readmission;
@@ -16,6 +15,7 @@ import io.jangada.raft.Codec;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.Members;
 import io.jangada.testing.Fuzz;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerMessages;
 import io.jangada.transport.internal.handshake.BootExchange;
 import io.jangada.transport.internal.handshake.HelloHeader;
@@ -37,8 +37,7 @@ import java.util.List;
 
 /** Compares the transport's own protobuf encoding with that of the generated classes. */
 class WireFormatTest {
-    private static final Metadata.Key<byte[]> RULING =
-            Metadata.Key.of("jangada-ruling-bin", Metadata.BINARY_BYTE_MARSHALLER);
+    private static final String RULING = "jangada-ruling-bin";
 
     private static final Hello FULL_HELLO =
             Hello.newBuilder()
@@ -108,8 +107,9 @@ class WireFormatTest {
                         helloWith(Boots.newBuilder()),
                         helloWith(Boots.newBuilder().setEmptyLog(true)),
                         helloWith(Boots.newBuilder().setSoleVoter(true)))) {
-            assertThat(convert(hello).encode()).isEqualTo(hello.toByteArray());
-            assertThat(HelloHeader.decode(hello.toByteArray())).isEqualTo(convert(hello));
+            assertThat(convert(hello).encode().toArray()).isEqualTo(hello.toByteArray());
+            assertThat(HelloHeader.decode(Bytes.owned(hello.toByteArray())))
+                    .isEqualTo(convert(hello));
         }
     }
 
@@ -129,7 +129,9 @@ class WireFormatTest {
     void decodesOtherEncodingsLikeGeneratedClass(String name, String hex) throws Exception {
         byte[] bytes = FULL_HELLO.toByteString().concat(ByteString.fromHex(hex)).toByteArray();
 
-        assertThat(HelloHeader.decode(bytes)).as(name).isEqualTo(convert(Hello.parseFrom(bytes)));
+        assertThat(HelloHeader.decode(Bytes.owned(bytes)))
+                .as(name)
+                .isEqualTo(convert(Hello.parseFrom(bytes)));
     }
 
     @ParameterizedTest
@@ -147,7 +149,7 @@ class WireFormatTest {
         "f2010108f2010101, past the end",
     })
     void rejectsMalformedHello(String hex, String reason) {
-        assertThatThrownBy(() -> HelloHeader.decode(HexFormat.of().parseHex(hex)))
+        assertThatThrownBy(() -> HelloHeader.decode(Bytes.owned(HexFormat.of().parseHex(hex))))
                 .isInstanceOf(Malformed.class)
                 .hasMessageContaining(reason);
     }
@@ -175,16 +177,16 @@ class WireFormatTest {
     }
 
     private static void assertEncodedAs(Ruling ruling, BootRuling.Builder expected) {
-        Metadata trailers = BootExchange.trailers(ruling);
-        assertThat(trailers.get(RULING)).isEqualTo(expected.build().toByteArray());
+        Headers trailers = BootExchange.trailers(ruling);
+        assertThat(trailers.get(RULING)).isEqualTo(Bytes.owned(expected.build().toByteArray()));
         assertThat(BootExchange.rulingOf(trailers)).isEqualTo(ruling);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "ff", "0a00", "0a020806", "0a0208011200"})
     void ignoresInvalidRuling(String hex) {
-        Metadata trailers = new Metadata();
-        trailers.put(RULING, HexFormat.of().parseHex(hex));
+        Headers trailers = new Headers();
+        trailers.put(RULING, Bytes.owned(HexFormat.of().parseHex(hex)));
 
         assertThat(BootExchange.rulingOf(trailers)).isNull();
     }
@@ -232,7 +234,8 @@ class WireFormatTest {
         while (fuzz.nextRound()) {
             byte[] bytes = fuzz.mutate(valid, 0);
             try {
-                assertThat(HelloHeader.decode(bytes)).isEqualTo(convert(Hello.parseFrom(bytes)));
+                assertThat(HelloHeader.decode(Bytes.owned(bytes)))
+                        .isEqualTo(convert(Hello.parseFrom(bytes)));
                 accepted++;
             } catch (Malformed malformed) {
                 assertThat(malformed.what()).startsWith("a protobuf ");

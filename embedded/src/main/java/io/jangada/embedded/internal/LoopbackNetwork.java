@@ -1,13 +1,13 @@
 package io.jangada.embedded.internal;
 
-import io.grpc.ManagedChannel;
-import io.grpc.Server;
-import io.grpc.ServerServiceDefinition;
 import io.jangada.embedded.RaftTestCluster;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.socket.PeerConnection;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.SocketHandle;
+import io.jangada.transport.internal.socket.StreamHandler;
 import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ import java.util.concurrent.ScheduledExecutorService;
 public final class LoopbackNetwork implements Closeable {
     private static final String HOST = "127.0.0.1";
 
-    private record Connection(long from, long to, ManagedChannel channel) {}
+    private record Connection(long from, long to, PeerConnection socket) {}
 
     private final List<Socket> reservations = new ArrayList<>();
     private final Map<Integer, Long> memberByPort = new HashMap<>();
@@ -62,14 +62,14 @@ public final class LoopbackNetwork implements Closeable {
         return new MemberSockets(member, new ShadedPeerSockets());
     }
 
-    /** Separates {@code members} from the others, and returns the channels that are ending. */
-    public List<ManagedChannel> separate(Set<Long> members) {
-        List<ManagedChannel> cut;
+    /** Separates {@code members} from the others, and returns the connections that are ending. */
+    public List<PeerConnection> separate(Set<Long> members) {
+        List<PeerConnection> cut;
         synchronized (this) {
             separated = members;
-            cut = connections.stream().filter(this::isCut).map(Connection::channel).toList();
+            cut = connections.stream().filter(this::isCut).map(Connection::socket).toList();
         }
-        cut.forEach(ManagedChannel::shutdownNow);
+        cut.forEach(PeerConnection::close);
         return cut;
     }
 
@@ -77,12 +77,24 @@ public final class LoopbackNetwork implements Closeable {
         return separated.contains(connection.from()) != separated.contains(connection.to());
     }
 
-    private synchronized ManagedChannel register(long from, Address to, ManagedChannel channel) {
-        connections.removeIf(each -> each.channel().isShutdown());
+    public static boolean isClosed(PeerConnection socket) {
+        try {
+            return socket.awaitClosed(0);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private synchronized PeerConnection register(long from, Address to, PeerConnection socket) {
+        connections.removeIf(each -> isClosed(each.socket()));
         var connection =
-                new Connection(from, memberByPort.getOrDefault(to.socket().getPort(), 0L), channel);
+                new Connection(from, memberByPort.getOrDefault(to.socket().getPort(), 0L), socket);
         connections.add(connection);
-        return isCut(connection) ? channel.shutdownNow() : channel;
+        if (isCut(connection)) {
+            socket.close();
+        }
+        return socket;
     }
 
     @Override
@@ -102,20 +114,21 @@ public final class LoopbackNetwork implements Closeable {
         }
 
         @Override
-        public ManagedChannel newPeerChannel(
+        public PeerConnection connect(
                 TransportSettings settings, Address address, ScheduledExecutorService loop) {
-            return register(member, address, sockets.newPeerChannel(settings, address, loop));
+            return register(member, address, sockets.connect(settings, address, loop));
         }
 
         @Override
-        public ManagedChannel newSeedChannel(
+        public PeerConnection connectToSeed(
                 Address address, @Nullable PeerTls tls, Duration connectTimeout) {
-            return register(member, address, sockets.newSeedChannel(address, tls, connectTimeout));
+            return register(member, address, sockets.connectToSeed(address, tls, connectTimeout));
         }
 
         @Override
-        public Server newServer(TransportSettings settings, ServerServiceDefinition service) {
-            return sockets.newServer(settings, service);
+        public SocketHandle listen(TransportSettings settings, Map<String, StreamHandler> handlers)
+                throws IOException {
+            return sockets.listen(settings, handlers);
         }
 
         @Override

@@ -6,8 +6,8 @@ import io.netty.channel.EventLoop;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -53,7 +53,7 @@ final class ConnectionExecutor implements Executor {
     }
 
     /** Call it on the owning loop. */
-    Future<?> schedule(Runnable task, long delayNanos) {
+    ScheduledFuture<?> schedule(Runnable task, long delayNanos) {
         return owner.get().schedule(() -> execute(task), delayNanos, TimeUnit.NANOSECONDS);
     }
 

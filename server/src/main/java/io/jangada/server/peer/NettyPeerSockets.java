@@ -1,8 +1,5 @@
 package io.jangada.server.peer;
 
-import io.grpc.ManagedChannel;
-import io.grpc.Server;
-import io.grpc.ServerServiceDefinition;
 import io.jangada.frontend.http.EventLoops;
 import io.jangada.frontend.tls.SslHandlerFactory;
 import io.jangada.transport.Address;
@@ -12,6 +9,9 @@ import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.PeerProtocol;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.HostResolver;
+import io.jangada.transport.internal.socket.PeerConnection;
+import io.jangada.transport.internal.socket.SocketHandle;
+import io.jangada.transport.internal.socket.StreamHandler;
 import io.jangada.transport.internal.socket.TransportSockets;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
@@ -19,7 +19,9 @@ import io.netty.channel.EventLoopGroup;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -60,34 +62,40 @@ public final class NettyPeerSockets implements TransportSockets {
     }
 
     @Override
-    public Server newServer(TransportSettings settings, ServerServiceDefinition service) {
-        return new PeerServer(
-                settings,
-                new PeerServerHandler.Service(
-                        service, PeerProtocol.messageBytesMax(settings.limits()), raftLoop()),
-                loops,
-                Objects.requireNonNull(endpoints, "these sockets can only call peers"));
+    public SocketHandle listen(TransportSettings settings, Map<String, StreamHandler> handlers)
+            throws IOException {
+        PeerServer server =
+                new PeerServer(
+                        settings,
+                        new PeerServerHandler.Service(
+                                handlers,
+                                PeerProtocol.messageBytesMax(settings.limits()),
+                                raftLoop()),
+                        loops,
+                        Objects.requireNonNull(endpoints, "these sockets can only call peers"));
+        server.start();
+        return server;
     }
 
     @Override
-    public ManagedChannel newPeerChannel(
+    public PeerConnection connect(
             TransportSettings settings, Address address, ScheduledExecutorService loop) {
         return newChannel(
                 address,
                 settings.tls(),
                 settings.limits().connectTimeout(),
-                PeerProtocol.BATCH_HEADER_BYTES,
+                PeerProtocol.messageBytesMax(settings.limits()),
                 loop);
     }
 
     @Override
-    public ManagedChannel newSeedChannel(
+    public PeerConnection connectToSeed(
             Address address, @Nullable PeerTls tls, Duration connectTimeout) {
         return newChannel(
                 address, tls, connectTimeout, GrpcSockets.SEED_RESPONSE_BYTES_MAX, loops.next());
     }
 
-    private ManagedChannel newChannel(
+    private PeerChannel newChannel(
             Address address,
             @Nullable PeerTls configured,
             Duration connectTimeout,

@@ -1,19 +1,23 @@
 package io.jangada.server.peer;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.jangada.frontend.http.EventLoops;
+import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
+import io.jangada.transport.internal.codec.Headers;
+import io.jangada.transport.internal.codec.PeerProtocol;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.HostResolver;
+import io.jangada.transport.internal.socket.OutboundStream;
+import io.jangada.transport.internal.socket.PeerConnection;
+import io.jangada.transport.internal.socket.StreamListener;
+import io.jangada.transport.internal.socket.StreamOpener;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 
@@ -39,7 +43,7 @@ import java.util.function.Supplier;
  * until its calls have ended. Its public methods may be called on any thread; its state belongs to
  * its event loop.
  */
-final class PeerChannel extends ManagedChannel {
+final class PeerChannel implements PeerConnection {
     static final int WAITING_CALLS_MAX = 10_000;
     static final int DRAINING_CONNECTIONS_MAX = 8;
 
@@ -54,7 +58,7 @@ final class PeerChannel extends ManagedChannel {
     private final Duration connectTimeout;
     private final int responseBytesMax;
     private final EventLoop loop;
-    private final SequencedSet<PeerClientCall<?, ?>> waiting = new LinkedHashSet<>();
+    private final SequencedSet<PeerClientStream> waiting = new LinkedHashSet<>();
     private final Deque<SocketAddress> untried = new ArrayDeque<>();
     private final Set<PeerClientHandler> draining = new LinkedHashSet<>();
     private final Set<SocketAddress> retried = new HashSet<>();
@@ -66,8 +70,6 @@ final class PeerChannel extends ManagedChannel {
 
     /** Why no call can start any more; null while calls can. */
     private @Nullable Status failure;
-
-    private volatile boolean shutdown;
 
     PeerChannel(
             Address address,
@@ -85,16 +87,39 @@ final class PeerChannel extends ManagedChannel {
     }
 
     @Override
-    public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
-        return new PeerClientCall<>(this, method, options);
+    public OutboundStream open(StreamOpener opener) {
+        PeerClientStream stream =
+                new PeerClientStream(
+                        this,
+                        requestHeaders(PeerProtocol.FRAMES, opener.buildHello()),
+                        null,
+                        PeerProtocol.BATCH_HEADER_BYTES,
+                        opener);
+        executor.execute(() -> enqueue(stream));
+        return stream;
     }
 
     @Override
-    public String authority() {
-        return authority;
+    public void call(
+            String method,
+            Headers headers,
+            Bytes request,
+            long timeoutNanos,
+            StreamListener listener) {
+        PeerClientStream stream =
+                new PeerClientStream(
+                        this, requestHeaders(method, headers), request, responseBytesMax, listener);
+        executor.execute(() -> {
+            stream.setTimeout(timeoutNanos);
+            enqueue(stream);
+        });
     }
 
-    void enqueue(PeerClientCall<?, ?> call) {
+    private Http2Headers requestHeaders(String method, Headers headers) {
+        return PeerHeaders.request(tls != null, authority, method, headers);
+    }
+
+    private void enqueue(PeerClientStream call) {
         if (failure != null) {
             call.onFailure(failure);
         } else if (waiting.size() == WAITING_CALLS_MAX) {
@@ -117,13 +142,13 @@ final class PeerChannel extends ManagedChannel {
         }
     }
 
-    void dequeue(PeerClientCall<?, ?> call) {
+    void dequeue(PeerClientStream call) {
         waiting.remove(call);
     }
 
     void openWaitingCalls() {
         while (connected && handler != null && handler.canOpenStream() && !waiting.isEmpty()) {
-            waiting.removeFirst().open(handler, tls != null, responseBytesMax);
+            waiting.removeFirst().open(handler);
         }
     }
 
@@ -269,15 +294,8 @@ final class PeerChannel extends ManagedChannel {
         }
     }
 
-    /** Does not wait for the calls either, because a stream of frames never ends by itself. */
     @Override
-    public ManagedChannel shutdown() {
-        return shutdownNow();
-    }
-
-    @Override
-    public ManagedChannel shutdownNow() {
-        shutdown = true;
+    public void close() {
         executor.execute(() -> {
             String reason = "the caller closed the connection";
             Status status = Status.UNAVAILABLE.withDescription(reason);
@@ -290,21 +308,10 @@ final class PeerChannel extends ManagedChannel {
                 handler.abort(Http2Error.NO_ERROR, reason);
             }
         });
-        return this;
     }
 
     @Override
-    public boolean isShutdown() {
-        return shutdown;
-    }
-
-    @Override
-    public boolean isTerminated() {
-        return terminated.getCount() == 0;
-    }
-
-    @Override
-    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
-        return terminated.await(timeout, unit);
+    public boolean awaitClosed(long timeoutNanos) throws InterruptedException {
+        return terminated.await(timeoutNanos, TimeUnit.NANOSECONDS);
     }
 }

@@ -33,12 +33,12 @@ final class PeerClientHandler extends PeerHttp2Handler {
                 && connection().local().canOpenStream();
     }
 
-    PeerStream openStream(PeerStream.Call call, int responseBytesMax) {
+    void openStream(PeerStream stream) {
         int id = connection().local().incrementAndGetNextStreamId();
         if (id < 0) {
             abort(Http2Error.NO_ERROR, "the connection has used up its stream ids");
         }
-        return addStream(id, call, responseBytesMax);
+        addStream(id, stream);
     }
 
     @Override

@@ -117,14 +117,13 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
     private void endStream(int id, Status reason) {
         PeerStream stream = streams.remove(id);
         if (stream != null) {
-            stream.onClosed(reason);
+            stream.detach(reason);
         }
     }
 
-    final PeerStream addStream(int id, PeerStream.Call call, int messageBytesMax) {
-        PeerStream stream = new PeerStream(this, id, call, messageBytesMax);
+    final void addStream(int id, PeerStream stream) {
         streams.put(id, stream);
-        return stream;
+        stream.attach(this, id);
     }
 
     final boolean hasStream(int id) {
@@ -136,10 +135,6 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
         trusted = true;
         socket.config()
                 .setWriteBufferWaterMark(new WriteBufferWaterMark(BURST_BYTES / 2, BURST_BYTES));
-    }
-
-    final boolean isTrusted() {
-        return trusted;
     }
 
     /** A read buffer grows only as reads fill it. */
@@ -310,7 +305,7 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
                 boolean endOfStream) {
             PeerStream stream = streams.get(id);
             if (stream != null) {
-                stream.receiveData(data, endOfStream);
+                stream.receiveData(data, endOfStream, trusted);
                 return padding;
             }
             return data.readableBytes() + padding;

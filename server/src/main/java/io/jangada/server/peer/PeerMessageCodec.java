@@ -1,15 +1,14 @@
 package io.jangada.server.peer;
 
 import io.grpc.Status;
-import io.jangada.transport.internal.codec.WritableMessage;
+import io.jangada.raft.Bytes;
+import io.jangada.transport.internal.codec.StreamMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
@@ -33,23 +32,25 @@ final class PeerMessageCodec {
         this.messageBytesMax = messageBytesMax;
     }
 
-    static ByteBuf encode(InputStream message, ByteBufAllocator allocator) {
-        try (message) {
-            if (!(message instanceof WritableMessage writable)) {
-                byte[] bytes = message.readAllBytes();
-                return allocate(bytes.length, allocator).writeBytes(bytes);
-            }
-            int length = writable.available();
-            ByteBuf data = allocate(length, allocator);
-            writable.writeTo(data.nioBuffer(PREFIX_BYTES, length));
-            return data.writerIndex(PREFIX_BYTES + length);
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
+    static ByteBuf encode(StreamMessage message, ByteBufAllocator allocator) {
+        int bytes = PREFIX_BYTES + message.size();
+        ByteBuf data = allocator.directBuffer(bytes);
+        message.writeTo(
+                new BufferSink(data.nioBuffer(0, bytes).put((byte) 0).putInt(message.size())));
+        return data.writerIndex(bytes);
     }
 
-    private static ByteBuf allocate(int length, ByteBufAllocator allocator) {
-        return allocator.directBuffer(PREFIX_BYTES + length).writeByte(0).writeInt(length);
+    /** Writes to a buffer that has room for the whole message. */
+    private record BufferSink(ByteBuffer target) implements StreamMessage.Sink {
+        @Override
+        public ByteBuffer reserve(int bytes) {
+            return target;
+        }
+
+        @Override
+        public void put(Bytes bytes) {
+            bytes.writeTo(target);
+        }
     }
 
     /**

@@ -1,11 +1,11 @@
 package io.jangada.server.peer;
 
-import io.grpc.Server;
 import io.jangada.frontend.http.EventLoops;
 import io.jangada.frontend.tls.SslHandlerFactory;
 import io.jangada.transport.Address;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.socket.GrpcSockets;
+import io.jangada.transport.internal.socket.SocketHandle;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -17,21 +17,18 @@ import io.netty.channel.ServerChannel;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** Listens on the peer addresses, and sets up each inbound connection. Thread-safe. */
-final class PeerServer extends Server {
+final class PeerServer implements SocketHandle {
     private final TransportSettings settings;
     private final PeerServerHandler.Service service;
     private final EventLoopGroup loops;
@@ -39,7 +36,6 @@ final class PeerServer extends Server {
     private final UnverifiedConnections unverified;
     private final PeerConnectionLimiter limiter;
     private final @Nullable SslHandlerFactory tls;
-    private final List<SocketAddress> addresses = new CopyOnWriteArrayList<>();
 
     /** The listening sockets and the connections. */
     private final Map<Channel, Executor> sockets = new ConcurrentHashMap<>();
@@ -64,20 +60,17 @@ final class PeerServer extends Server {
                         : null;
     }
 
-    @Override
-    public Server start() throws IOException {
+    void start() throws IOException {
         for (Address address : settings.listen()) {
             String path = address.socketPath();
             ChannelFuture bound =
                     bind(path != null ? UnixDomainSocketAddress.of(path) : address.socket());
             if (!bound.awaitUninterruptibly().isSuccess()) {
-                shutdownNow();
+                close();
                 throw new IOException("cannot bind " + address, bound.cause());
             }
-            addresses.add(bound.channel().localAddress());
             track(bound.channel());
         }
-        return this;
     }
 
     private ChannelFuture bind(SocketAddress address) {
@@ -147,47 +140,15 @@ final class PeerServer extends Server {
     }
 
     @Override
-    public List<SocketAddress> getListenSockets() {
-        return List.copyOf(addresses);
-    }
-
-    @Override
-    public int getPort() {
-        return addresses.getFirst() instanceof InetSocketAddress tcp ? tcp.getPort() : -1;
-    }
-
-    /** Does not wait for the calls either, because a stream of frames never ends by itself. */
-    @Override
-    public Server shutdown() {
-        return shutdownNow();
-    }
-
-    @Override
-    public Server shutdownNow() {
+    public void close() {
         shutdown = true;
         sockets.forEach(
                 (socket, executor) -> executor.execute(() -> PeerErrorHandler.closeSocket(socket)));
         checkTermination();
-        return this;
     }
 
     @Override
-    public boolean isShutdown() {
-        return shutdown;
-    }
-
-    @Override
-    public boolean isTerminated() {
-        return terminated.getCount() == 0;
-    }
-
-    @Override
-    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
-        return terminated.await(timeout, unit);
-    }
-
-    @Override
-    public void awaitTermination() throws InterruptedException {
-        terminated.await();
+    public boolean awaitClosed(long timeoutNanos) throws InterruptedException {
+        return terminated.await(timeoutNanos, TimeUnit.NANOSECONDS);
     }
 }

@@ -1,16 +1,11 @@
 package io.jangada.server.peer;
 
-import io.grpc.Attributes;
-import io.grpc.Grpc;
-import io.grpc.Metadata;
-import io.grpc.ServerMethodDefinition;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.frontend.http.Http2Codec;
 import io.jangada.transport.PeerSockets;
-import io.jangada.transport.internal.socket.ChunkCounter;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.socket.GrpcSockets;
-import io.jangada.transport.internal.socket.TransportSockets;
+import io.jangada.transport.internal.socket.StreamHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -21,10 +16,10 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
-import io.netty.handler.ssl.SslHandler;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -43,7 +38,7 @@ final class PeerServerHandler extends PeerHttp2Handler {
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(GrpcSockets.PING_SECONDS);
 
     /** What all connections of a server share. */
-    record Service(ServerServiceDefinition definition, int messageBytesMax, EventLoop raftLoop) {}
+    record Service(Map<String, StreamHandler> handlers, int messageBytesMax, EventLoop raftLoop) {}
 
     private final Service service;
     private final Runnable onVerified;
@@ -98,44 +93,28 @@ final class PeerServerHandler extends PeerHttp2Handler {
     }
 
     /** The transport has accepted a hello on this connection. */
-    void markVerified() {
+    void markVerified(boolean onRaftLoop) {
         trust();
         onVerified.run();
-    }
-
-    private Attributes attributes() {
-        Runnable move =
-                () ->
-                        executor.execute(() -> {
-                            markVerified();
-                            executor.move(socket, service.raftLoop());
-                        });
-        Attributes.Builder attributes =
-                Attributes.newBuilder()
-                        .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, socket.remoteAddress())
-                        .set(ChunkCounter.KEY, chunks)
-                        .set(TransportSockets.MOVE_TO_RAFT_LOOP, move);
-        SslHandler tls = socket.pipeline().get(SslHandler.class);
-        if (tls != null) {
-            attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
+        if (onRaftLoop) {
+            executor.move(socket, service.raftLoop());
         }
-        return attributes.build();
     }
 
     private void openCall(int id, Http2Headers headers) {
         String path = String.valueOf(headers.path());
-        ServerMethodDefinition<?, ?> method =
-                path.startsWith("/") ? service.definition().getMethod(path.substring(1)) : null;
+        StreamHandler handler =
+                path.startsWith("/") ? service.handlers().get(path.substring(1)) : null;
         if (!PeerHeaders.isGrpcRequest(headers)) {
             var _ = writeHeaders(id, new DefaultHttp2Headers().status("415"), true);
-        } else if (method == null) {
+        } else if (handler == null) {
             Status unknown =
                     Status.UNIMPLEMENTED.withDescription("unknown method %.128s".formatted(path));
-            var _ = writeHeaders(id, PeerHeaders.trailers(unknown, new Metadata(), false), true);
+            var _ = writeHeaders(id, PeerHeaders.trailers(unknown, new Headers(), false), true);
         } else {
             calls++;
             timeout.cancel(false);
-            var _ = new PeerServerCall<>(this, id, method, attributes(), service.messageBytesMax());
+            addStream(id, new PeerServerStream(this, handler, service.messageBytesMax()));
         }
     }
 

@@ -2,68 +2,89 @@ package io.jangada.server.peer;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.jangada.transport.internal.codec.ReceivedMessage;
+import io.jangada.raft.Bytes;
+import io.jangada.transport.internal.codec.StreamMessage;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http2.Http2Headers;
 
-import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * The HTTP/2 stream of one call, on either side: its messages and their flow control. Owned by the
- * connection's event loop.
+ * An HTTP/2 stream, at either end: its messages and their flow control. Owned by the connection's
+ * event loop.
  */
-final class PeerStream {
-    /** A call is ready while the socket has taken all but this much. It is gRPC's value. */
+abstract sealed class PeerStream permits PeerClientStream, PeerServerStream {
+    /** A stream is ready while the socket has taken all but this much. It is gRPC's value. */
     private static final int UNSENT_BYTES_MAX = 32 << 10;
 
-    /** The events of a stream. An exception from one of them is passed to {@link #onFailure}. */
-    interface Call {
-        void onHeaders(Http2Headers headers, boolean endOfStream);
-
-        void onMessage(InputStream message);
-
-        /** The remote side has ended the stream, and all its messages are delivered. */
-        void onEndOfMessages();
-
-        void onReady();
-
-        /** The call must end, unless it has already. The stream may be closed. */
-        void onFailure(Status status);
-    }
-
-    private final PeerHttp2Handler handler;
-    private final int id;
-    private final Call call;
+    final ConnectionExecutor executor;
     private final PeerMessageCodec codec;
 
-    /** The messages that the call has not requested yet. The flow control window bounds them. */
-    private final Queue<byte[]> unrequested = new ArrayDeque<>();
+    /** The messages of a paused stream. The flow control window bounds them. */
+    private final Queue<byte[]> undelivered = new ArrayDeque<>();
 
-    private long requested;
+    /** Null before HTTP/2 has opened the stream, and after it has closed it. */
+    private @Nullable PeerHttp2Handler handler;
+
+    private int id;
     private int unconsumedBytes;
+    private long unsentBytes;
+    private boolean reading;
     private boolean delivering;
     private boolean remoteEnded;
-    private boolean discarding;
-    private boolean closed;
-    private long unsentBytes;
+    private boolean ended;
 
-    // Read by any thread.
-    private volatile boolean ready = true;
-
-    PeerStream(PeerHttp2Handler handler, int id, Call call, int messageBytesMax) {
-        this.handler = handler;
-        this.id = id;
-        this.call = call;
+    PeerStream(ConnectionExecutor executor, int messageBytesMax) {
+        this.executor = executor;
         this.codec = new PeerMessageCodec(messageBytesMax);
     }
 
-    void receiveHeaders(Http2Headers headers, boolean endOfStream) {
+    abstract void onHeaders(Http2Headers headers, boolean endOfStream);
+
+    /** Returns whether to go on reading. */
+    abstract boolean onMessage(Bytes message);
+
+    /** The other end has sent all its messages, and they are delivered. */
+    abstract void onEndOfMessages();
+
+    /**
+     * The stream must end, unless it has already. An exception from the events above leads here.
+     */
+    abstract void onFailure(Status status);
+
+    void onReady() {}
+
+    final void attach(PeerHttp2Handler opened, int streamId) {
+        handler = opened;
+        id = streamId;
+    }
+
+    final void detach(Status reason) {
+        handler = null;
+        onFailure(reason);
+    }
+
+    /** Drops all further input. Returns false if the stream had ended already. */
+    final boolean markEnded() {
+        boolean first = !ended;
+        ended = true;
+        undelivered.clear();
+        return first;
+    }
+
+    final boolean hasEnded() {
+        return ended;
+    }
+
+    final void receiveHeaders(Http2Headers headers, boolean endOfStream) {
         try {
-            call.onHeaders(headers, endOfStream);
+            if (!ended) {
+                onHeaders(headers, endOfStream);
+            }
         } catch (RuntimeException failure) {
             fail(failure);
         }
@@ -71,13 +92,13 @@ final class PeerStream {
         deliver();
     }
 
-    void receiveData(ByteBuf data, boolean endOfStream) {
+    final void receiveData(ByteBuf data, boolean endOfStream, boolean trusted) {
         unconsumedBytes += data.readableBytes();
         try {
-            while (!discarding && data.isReadable()) {
-                byte[] message = codec.read(data, handler.isTrusted());
+            while (!ended && data.isReadable()) {
+                byte[] message = codec.read(data, trusted);
                 if (message != null) {
-                    unrequested.add(message);
+                    undelivered.add(message);
                 }
             }
         } catch (StatusRuntimeException malformed) {
@@ -87,8 +108,8 @@ final class PeerStream {
         deliver();
     }
 
-    void request(long messages) {
-        requested += messages;
+    final void startReading() {
+        reading = true;
         deliver();
     }
 
@@ -98,11 +119,13 @@ final class PeerStream {
         }
         delivering = true;
         try {
-            while (requested > 0 && !unrequested.isEmpty()) {
-                requested--;
-                call.onMessage(new ReceivedMessage(unrequested.remove()));
+            while (reading && !undelivered.isEmpty()) {
+                reading = false;
+                if (onMessage(Bytes.owned(undelivered.remove()))) {
+                    reading = true;
+                }
             }
-            if (unrequested.isEmpty()) {
+            if (undelivered.isEmpty()) {
                 onAllDelivered();
             }
         } catch (RuntimeException failure) {
@@ -115,102 +138,86 @@ final class PeerStream {
     private void onAllDelivered() {
         int bytes = unconsumedBytes;
         unconsumedBytes = 0;
-        handler.consume(id, bytes);
-        if (remoteEnded && !discarding) {
-            discarding = true;
+        if (handler != null) {
+            handler.consume(id, bytes);
+        }
+        if (remoteEnded && !ended) {
+            remoteEnded = false;
             if (codec.isInsideMessage()) {
-                call.onFailure(
-                        Status.INTERNAL.withDescription("the stream ended inside a message"));
+                onFailure(Status.INTERNAL.withDescription("the stream ended inside a message"));
             } else {
-                call.onEndOfMessages();
+                onEndOfMessages();
             }
         }
     }
 
     private void fail(Throwable failure) {
-        call.onFailure(
+        onFailure(
                 failure instanceof StatusRuntimeException expected
                         ? expected.getStatus()
                         : PeerErrorHandler.logFault(failure));
     }
 
-    /** Drops the messages that have not been delivered, and all later ones. */
-    void discardInput() {
-        discarding = true;
-        unrequested.clear();
-    }
-
-    void writeHeaders(Http2Headers headers, boolean endOfStream) {
-        if (!closed) {
+    final void writeHeaders(Http2Headers headers, boolean endOfStream) {
+        if (handler != null) {
             var _ =
                     handler.writeHeaders(id, headers, endOfStream)
                             .addListener(written -> {
                                 if (!written.isSuccess()) {
-                                    call.onFailure(PeerErrorHandler.toStatus(written.cause()));
+                                    onFailure(PeerErrorHandler.toStatus(written.cause()));
                                 }
                             });
         }
     }
 
-    void writeMessage(InputStream message, boolean flush) {
-        if (closed) {
+    final void writeMessage(StreamMessage message, boolean endOfStream, boolean flush) {
+        PeerHttp2Handler open = handler;
+        if (open == null || ended) {
             return;
         }
         ByteBuf data;
         try {
-            data = PeerMessageCodec.encode(message, handler.allocator());
+            data = PeerMessageCodec.encode(message, open.allocator());
         } catch (RuntimeException | OutOfMemoryError fault) {
             fail(fault);
             return;
         }
         int bytes = data.readableBytes();
-        ChannelFuture written = handler.writeData(id, data, false);
+        ChannelFuture written = open.writeData(id, data, endOfStream);
         if (flush) {
-            flush();
+            open.flush();
         }
         if (!written.isSuccess()) {
             unsentBytes += bytes;
-            ready = !closed && unsentBytes < UNSENT_BYTES_MAX;
             var _ = written.addListener(_ -> onWritten(written, bytes));
         }
     }
 
     private void onWritten(ChannelFuture written, int bytes) {
+        boolean wasReady = isReady();
         unsentBytes -= bytes;
         if (!written.isSuccess()) {
-            call.onFailure(PeerErrorHandler.toStatus(written.cause()));
-        } else if (!ready && !closed && unsentBytes < UNSENT_BYTES_MAX) {
-            ready = true;
-            // The call will send, and a flush must not run inside this one.
-            handler.executor.executeLater(call::onReady);
+            onFailure(PeerErrorHandler.toStatus(written.cause()));
+        } else if (!wasReady && isReady()) {
+            // The listener will send, and a flush must not run inside this one.
+            executor.executeLater(this::onReady);
         }
     }
 
-    void writeEnd() {
-        if (!closed) {
-            var _ = handler.writeData(id, Unpooled.EMPTY_BUFFER, true);
+    public final boolean isReady() {
+        return handler != null && !ended && unsentBytes < UNSENT_BYTES_MAX;
+    }
+
+    final void flush() {
+        if (handler != null) {
+            handler.flush();
         }
     }
 
-    void flush() {
-        handler.flush();
-    }
-
-    /** Resets the stream, unless it is closed by the end of the current read or write. */
-    void cancel() {
-        discardInput();
-        ready = false;
-        handler.executor.executeLater(() -> handler.cancel(id));
-    }
-
-    /** May be called on any thread. */
-    boolean isReady() {
-        return ready;
-    }
-
-    void onClosed(Status reason) {
-        closed = true;
-        ready = false;
-        call.onFailure(reason);
+    /** Resets the stream, unless HTTP/2 has closed it. */
+    final void reset() {
+        if (handler != null) {
+            handler.cancel(id);
+        }
     }
 }

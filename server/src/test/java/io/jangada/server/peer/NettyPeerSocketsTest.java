@@ -2,16 +2,16 @@ package io.jangada.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Server;
-import io.grpc.ServerServiceDefinition;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
 import io.jangada.raft.ServerId;
+import io.jangada.testing.FreePorts;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerSockets;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.socket.SocketHandle;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -33,9 +34,10 @@ import java.util.concurrent.ScheduledExecutorService;
 /** The tests of whole members cover TLS, Unix domain sockets and joining on these sockets. */
 final class NettyPeerSocketsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final ServerServiceDefinition NO_METHODS =
-            ServerServiceDefinition.builder("peer").build();
 
+    private final int port = FreePorts.free();
+    private final Address address =
+            Address.plain(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     private final MemoryAccount memory = new MemoryAccount(16 << 20, "", System::nanoTime);
     private final NettyPeerSockets sockets = new NettyPeerSockets(new PeerEndpoints(1, memory));
 
@@ -62,49 +64,49 @@ final class NettyPeerSocketsTest {
 
     @Test
     void closesConnectionsBeyondTheLimit() throws Exception {
-        Address any = Address.plain(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         int max = 32;
         TransportLimits limits = TransportLimits.DEFAULT.withConnections(max);
         TransportSettings settings =
                 new TransportSettings(
-                        new ServerId(1), List.of(any), new TreeMap<>(), 1, 1, "a=1", limits);
-        Server server = sockets.newServer(settings, NO_METHODS).start();
+                        new ServerId(1), List.of(address), new TreeMap<>(), 1, 1, "a=1", limits);
+        SocketHandle server = sockets.listen(settings, Map.of());
         Set<Socket> open = new HashSet<>();
         try {
             for (int i = 0; i < max; i++) {
-                assertThat(isServed(server, open)).as("connection %d", i).isTrue();
+                assertThat(isServed(open)).as("connection %d", i).isTrue();
             }
 
-            assertThat(isServed(server, open)).isFalse();
+            assertThat(isServed(open)).isFalse();
         } finally {
             for (Socket socket : open) {
                 socket.close();
             }
-            server.shutdownNow().awaitTermination();
+            server.close();
+            assertThat(server.awaitClosed(TIMEOUT.toNanos())).isTrue();
         }
     }
 
     @Test
     void chargesHttpRequestsToTheAccount() throws Exception {
-        Address any = Address.plain(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         TransportSettings settings =
                 new TransportSettings(
                         new ServerId(1),
-                        List.of(any),
+                        List.of(address),
                         new TreeMap<>(),
                         1,
                         1,
                         "a=1",
                         TransportLimits.DEFAULT);
-        Server server = sockets.newServer(settings, NO_METHODS).start();
+        SocketHandle server = sockets.listen(settings, Map.of());
         try {
             try (Reservation all = memory.newClient().newReservation(MemoryKind.CONNECTIONS)) {
                 all.forceResize(memory.totalBytes());
-                assertThat(getVersion(server)).startsWith("HTTP/1.1 503 ");
+                assertThat(getVersion()).startsWith("HTTP/1.1 503 ");
             }
-            assertThat(getVersion(server)).startsWith("HTTP/1.1 200 ");
+            assertThat(getVersion()).startsWith("HTTP/1.1 200 ");
         } finally {
-            server.shutdownNow().awaitTermination();
+            server.close();
+            assertThat(server.awaitClosed(TIMEOUT.toNanos())).isTrue();
         }
         shutDown();
         assertThat(memory.usedBytes(MemoryKind.CONNECTIONS)).isZero();
@@ -112,23 +114,22 @@ final class NettyPeerSocketsTest {
 
     @Test
     void cutsOffAFloodOfResets() throws Exception {
-        Address any = Address.plain(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         TransportSettings settings =
                 new TransportSettings(
                         new ServerId(1),
-                        List.of(any),
+                        List.of(address),
                         new TreeMap<>(),
                         1,
                         1,
                         "a=1",
                         TransportLimits.DEFAULT);
-        Server server = sockets.newServer(settings, NO_METHODS).start();
+        SocketHandle server = sockets.listen(settings, Map.of());
         StringBuilder flood = new StringBuilder("000000040000000000"); // SETTINGS
         for (int i = 0; i < 3 * PeerServerHandler.RESETS_MAX; i++) {
             flood.append("0000030104%08x838684".formatted(2 * i + 1)); // HEADERS
             flood.append("0000040300%08x00000008".formatted(2 * i + 1)); // RST_STREAM
         }
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout((int) TIMEOUT.toMillis());
             socket.getOutputStream()
                     .write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.UTF_8));
@@ -141,12 +142,13 @@ final class NettyPeerSocketsTest {
                 // The server has closed with unread input. An open connection would time out.
             }
         } finally {
-            server.shutdownNow().awaitTermination();
+            server.close();
+            assertThat(server.awaitClosed(TIMEOUT.toNanos())).isTrue();
         }
     }
 
-    private static String getVersion(Server server) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
+    private String getVersion() throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout((int) TIMEOUT.toMillis());
             socket.getOutputStream()
                     .write("GET /version HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
@@ -155,8 +157,8 @@ final class NettyPeerSocketsTest {
     }
 
     /** A server that accepts a connection responds to the HTTP/2 preface with its settings. */
-    private static boolean isServed(Server server, Set<Socket> open) throws IOException {
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.getPort());
+    private boolean isServed(Set<Socket> open) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         open.add(socket);
         socket.setSoTimeout((int) TIMEOUT.toMillis());
         try {

@@ -1,31 +1,30 @@
 package io.jangada.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
-import io.grpc.Server;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.grpc.stub.ClientCalls;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerSockets;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.codec.FrameBatch;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.codec.StreamMessage;
+import io.jangada.transport.internal.socket.InboundStream;
+import io.jangada.transport.internal.socket.OutboundStream;
+import io.jangada.transport.internal.socket.PeerConnection;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.SocketHandle;
+import io.jangada.transport.internal.socket.StreamHandler;
+import io.jangada.transport.internal.socket.StreamListener;
 import io.jangada.transport.internal.socket.TransportSockets;
+import io.jangada.transport.internal.socket.UnaryCall;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -35,8 +34,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
@@ -44,18 +45,16 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Calls between the server's sockets and grpc-java, on which older members and the library run. */
+/**
+ * Streams between the server's sockets and grpc-java, on which older members and the library run.
+ */
 final class PeerCallsTest {
-    private static final MethodDescriptor<Bytes, Bytes> STREAM =
-            PeerProtocol.ASK.toBuilder()
-                    .setType(MethodType.BIDI_STREAMING)
-                    .setFullMethodName(PeerProtocol.SERVICE + "/Stream")
-                    .build();
-    private static final Metadata.Key<byte[]> BINARY =
-            Metadata.Key.of("value-bin", Metadata.BINARY_BYTE_MARSHALLER);
+    private static final String BINARY = "jangada-value-bin";
+    private static final String TEXT = "jangada-text";
     private static final int MESSAGE_BYTES_MAX =
             PeerProtocol.messageBytesMax(TransportLimits.DEFAULT);
 
@@ -72,109 +71,116 @@ final class PeerCallsTest {
     private final BlockingQueue<Inbound> inbound = new LinkedBlockingQueue<>();
 
     @SuppressWarnings("NullAway.Init")
-    private Server server;
+    private SocketHandle server;
 
     @SuppressWarnings("NullAway.Init")
-    private ManagedChannel channel;
+    private PeerConnection connection;
 
-    private static final class Inbound extends ServerCall.Listener<Bytes> {
-        final ServerCall<Bytes, Bytes> call;
-        final Metadata headers;
+    @SuppressWarnings("NullAway.Init")
+    private ScheduledExecutorService callerLoop;
+
+    /** Pauses after each message. */
+    private static final class Inbound implements StreamListener {
+        final InboundStream stream;
+        final Headers headers;
         final BlockingQueue<Bytes> messages = new LinkedBlockingQueue<>();
         final CompletableFuture<String> reader = new CompletableFuture<>();
-        volatile boolean cancelled;
+        volatile boolean halfClosed;
+        volatile boolean closed;
 
-        Inbound(ServerCall<Bytes, Bytes> call, Metadata headers) {
-            this.call = call;
+        Inbound(InboundStream stream, Headers headers) {
+            this.stream = stream;
             this.headers = headers;
         }
 
-        @Override
-        public void onMessage(Bytes message) {
-            reader.complete(Thread.currentThread().getName());
-            messages.add(message);
+        Bytes read() throws InterruptedException {
+            stream.resume();
+            return next(messages);
         }
 
         @Override
-        public void onCancel() {
-            cancelled = true;
+        public boolean onMessage(Bytes message) {
+            reader.complete(Thread.currentThread().getName());
+            messages.add(message);
+            return false;
+        }
+
+        @Override
+        public void onHalfClosed() {
+            halfClosed = true;
+        }
+
+        @Override
+        public void onClosed(Status status, Headers trailers) {
+            closed = true;
         }
     }
 
-    private final class Outbound extends ClientCall.Listener<Bytes> {
-        final ClientCall<Bytes, Bytes> call;
-        final BlockingQueue<Metadata> metadata = new LinkedBlockingQueue<>();
-        final BlockingQueue<Bytes> messages = new LinkedBlockingQueue<>();
-        final BlockingQueue<Status> status = new LinkedBlockingQueue<>();
-        volatile boolean notifiedReady;
+    private final class Outbound {
+        final TestOpener events;
+        final OutboundStream stream;
 
-        Outbound(MethodDescriptor<Bytes, Bytes> method, CallOptions options, Metadata headers) {
-            call = channel.newCall(method, options);
-            call.start(this, headers);
-            call.request(1);
+        Outbound(Headers hello) {
+            events = new TestOpener(hello);
+            stream = connection.open(events);
         }
 
-        Outbound(MethodDescriptor<Bytes, Bytes> method) {
-            this(method, CallOptions.DEFAULT, new Metadata());
+        Outbound() {
+            this(new Headers());
         }
 
-        @Override
-        public void onHeaders(Metadata headers) {
-            metadata.add(headers);
+        void onLoop(Runnable task) {
+            CompletableFuture.runAsync(task, callerLoop).join();
         }
 
-        @Override
-        public void onMessage(Bytes message) {
-            messages.add(message);
+        void send(Bytes message) {
+            onLoop(() -> stream.send(new StreamMessage.Encoded(message)));
         }
 
-        @Override
-        public void onReady() {
-            notifiedReady = true;
+        boolean isReady() {
+            return CompletableFuture.supplyAsync(stream::isReady, callerLoop).join();
         }
 
-        @Override
-        public void onClose(Status result, Metadata trailers) {
-            metadata.add(trailers);
-            status.add(result);
+        Status status() throws Exception {
+            return events.status.get(30, TimeUnit.SECONDS);
         }
     }
 
     private void connect(Ends ends) throws IOException {
-        Address any = Address.plain(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        int port = FreePorts.free();
+        Address local =
+                Address.plain(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         var settings =
                 new TransportSettings(
                         new ServerId(1),
-                        List.of(any),
+                        List.of(local),
                         new TreeMap<>(),
                         1,
                         1,
                         "a=1",
                         TransportLimits.DEFAULT);
-        ServerCallHandler<Bytes, Bytes> handler =
-                (call, headers) -> {
-                    Inbound started = new Inbound(call, headers);
-                    inbound.add(started);
-                    return started;
+        StreamHandler handler =
+                (stream, headers) -> {
+                    Inbound opened = new Inbound(stream, headers);
+                    inbound.add(opened);
+                    return opened;
                 };
-        var service =
-                ServerServiceDefinition.builder(PeerProtocol.SERVICE)
-                        .addMethod(STREAM, handler)
-                        .addMethod(PeerProtocol.ASK, handler)
-                        .build();
-        server = (ends == Ends.OWN_TO_GRPC ? grpc : own).newServer(settings, service).start();
-        Address address =
-                Address.plain(InetSocketAddress.createUnresolved("localhost", server.getPort()));
-        channel =
-                ends == Ends.GRPC_TO_OWN
-                        ? grpc.newPeerChannel(settings, address, grpc.nextEventLoop())
-                        : own.newPeerChannel(settings, address, own.raftLoop());
+        server =
+                (ends == Ends.OWN_TO_GRPC ? grpc : own)
+                        .listen(
+                                settings,
+                                Map.of(PeerProtocol.FRAMES, handler, PeerProtocol.ASK, handler));
+        Address address = Address.plain(InetSocketAddress.createUnresolved("localhost", port));
+        callerLoop = ends == Ends.GRPC_TO_OWN ? grpc.nextEventLoop() : own.raftLoop();
+        connection = (ends == Ends.GRPC_TO_OWN ? grpc : own).connect(settings, address, callerLoop);
     }
 
     @AfterEach
     void everythingTerminates() throws InterruptedException {
-        assertThat(channel.shutdownNow().awaitTermination(1, TimeUnit.MINUTES)).isTrue();
-        assertThat(server.shutdownNow().awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+        for (SocketHandle socket : List.of(connection, server)) {
+            socket.close();
+            assertThat(socket.awaitClosed(Await.TIMEOUT.toNanos())).isTrue();
+        }
         assertThat(own.shutdown(Await.TIMEOUT)).isTrue();
         assertThat(grpc.shutdown(Await.TIMEOUT)).isTrue();
     }
@@ -191,79 +197,99 @@ final class PeerCallsTest {
 
     private Inbound accept(Outbound caller, boolean move) throws InterruptedException {
         Inbound callee = next(inbound);
-        Runnable mover = callee.call.getAttributes().get(TransportSockets.MOVE_TO_RAFT_LOOP);
-        if (move && mover != null) {
-            mover.run();
-        }
-        callee.call.sendHeaders(new Metadata());
-        next(caller.metadata);
+        callee.stream.trust(move);
+        callee.stream.accept();
+        Await.until(() -> caller.events.accepted);
         return callee;
+    }
+
+    /** Completes with the response, or with the code of the failure. */
+    private CompletableFuture<Object> call(String method, Bytes request, Duration timeout) {
+        CompletableFuture<Object> result = new CompletableFuture<>();
+        connection.call(
+                method,
+                new Headers(),
+                request,
+                timeout.toNanos(),
+                new UnaryCall((response, status) ->
+                        result.complete(response == null ? status.getCode() : response)));
+        return result;
     }
 
     @ParameterizedTest
     @EnumSource
     void streamsMessagesToTheRaftLoopUpToTheSizeLimit(Ends ends) throws Exception {
         connect(ends);
-        Outbound caller = new Outbound(STREAM);
+        Outbound caller = new Outbound();
         Inbound callee = accept(caller, true);
         List<Bytes> messages =
                 Stream.of(0, 1, 65_536, MESSAGE_BYTES_MAX, 7).map(PeerCallsTest::random).toList();
-        messages.forEach(caller.call::sendMessage);
-
+        messages.forEach(caller::send);
         for (Bytes message : messages) {
             assertThat(callee.messages).isEmpty();
-            callee.call.request(1);
-            assertThat(next(callee.messages)).isEqualTo(message);
+            assertThat(callee.read()).isEqualTo(message);
         }
         assertThat(callee.reader.get()).startsWith(TransportSockets.RAFT_THREAD_NAME);
 
-        callee.call.request(1);
-        caller.call.sendMessage(Bytes.owned(new byte[MESSAGE_BYTES_MAX + 1]));
-        assertThat(next(caller.status).isOk()).isFalse();
+        callee.stream.resume();
+        caller.send(Bytes.owned(new byte[MESSAGE_BYTES_MAX + 1]));
+        assertThat(caller.status().isOk()).isFalse();
         assertThat(callee.messages).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource
-    void refusalKeepsItsDescriptionAndBinaryMetadata(Ends ends) throws Exception {
+    void refusalKeepsItsDescriptionAndHeaders(Ends ends) throws Exception {
         connect(ends);
-        Metadata hello = new Metadata();
-        hello.put(BINARY, random(20_000).toArray());
-        Outbound caller = new Outbound(STREAM, CallOptions.DEFAULT, hello);
+        Outbound caller =
+                new Outbound(new Headers().put(BINARY, random(20_000)).put(TEXT, "a,1,1"));
         Inbound callee = next(inbound);
-        assertThat(callee.headers.get(BINARY)).isEqualTo(random(20_000).toArray());
+        assertThat(callee.headers.get(BINARY)).isEqualTo(random(20_000));
+        assertThat(callee.headers.text(TEXT)).isEqualTo("a,1,1");
 
         String description = "100% não\n" + "x".repeat(5000);
-        Metadata ruling = new Metadata();
-        ruling.put(BINARY, random(31).toArray());
-        callee.call.close(Status.FAILED_PRECONDITION.withDescription(description), ruling);
+        callee.stream.close(
+                Status.FAILED_PRECONDITION.withDescription(description),
+                new Headers().put(BINARY, random(31)).put(TEXT, "yes"));
+        assertThat(caller.status().asException()).hasMessage("FAILED_PRECONDITION: " + description);
+        assertThat(caller.events.trailers.get(BINARY)).isEqualTo(random(31));
+        assertThat(caller.events.trailers.text(TEXT)).isEqualTo("yes");
+    }
 
-        assertThat(next(caller.status).asException())
-                .hasMessage("FAILED_PRECONDITION: " + description);
-        assertThat(next(caller.metadata).get(BINARY)).isEqualTo(random(31).toArray());
+    @ParameterizedTest
+    @EnumSource
+    void callerTakesAProbeButNoLargerMessage(Ends ends) throws Exception {
+        connect(ends);
+        Outbound probed = new Outbound();
+        InboundStream callee = accept(probed, true).stream;
+        callee.send(FrameBatch.of(new ServerId(1), List.of()));
+        callee.close(Status.ABORTED);
+        assertThat(probed.status().getCode()).isEqualTo(Status.Code.ABORTED);
+
+        Outbound flooded = new Outbound();
+        accept(flooded, true)
+                .stream
+                .send(new StreamMessage.Encoded(random(PeerProtocol.BATCH_HEADER_BYTES + 1)));
+        assertThat(flooded.status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
     }
 
     @ParameterizedTest
     @EnumSource
     void callsBeyondTheLimitWaitForAStream(Ends ends) throws Exception {
         connect(ends);
-        List<Outbound> callers = new ArrayList<>();
+        List<CompletableFuture<Object>> results = new ArrayList<>();
         for (int i = 0; i < 3 * PeerSockets.CALLS_PER_CONNECTION_MAX; i++) {
-            callers.add(new Outbound(PeerProtocol.ASK));
-            callers.getLast().call.sendMessage(random(i));
-            callers.getLast().call.halfClose();
+            results.add(call(PeerProtocol.ASK, random(i), Await.TIMEOUT));
         }
-        for (Outbound _ : callers) {
+        for (var _ : results) {
             Inbound callee = next(inbound);
             assertThat(inbound).hasSizeLessThan(PeerSockets.CALLS_PER_CONNECTION_MAX);
-            callee.call.request(1);
-            callee.call.sendHeaders(new Metadata());
-            callee.call.sendMessage(next(callee.messages));
-            callee.call.close(Status.OK, new Metadata());
+            Bytes request = callee.read();
+            Await.until(() -> callee.halfClosed); // A peer of 0.6.0 waits for it.
+            callee.stream.respond(request);
         }
-        for (int i = 0; i < callers.size(); i++) {
-            assertThat(next(callers.get(i).status).getCode()).isEqualTo(Status.Code.OK);
-            assertThat(callers.get(i).messages).containsExactly(random(i));
+        for (int i = 0; i < results.size(); i++) {
+            assertThat(results.get(i).get()).isEqualTo(random(i));
         }
     }
 
@@ -271,112 +297,78 @@ final class PeerCallsTest {
     @EnumSource
     void failedCallsLeaveTheConnectionToTheOthers(Ends ends) throws Exception {
         connect(ends);
-        Outbound caller = new Outbound(STREAM);
+        Outbound caller = new Outbound();
         Inbound callee = accept(caller, true);
 
-        Outbound cancelled = new Outbound(STREAM);
+        Outbound cancelled = new Outbound();
         Inbound abandoned = next(inbound);
-        cancelled.call.cancel("no longer needed", null);
-        assertThat(next(cancelled.status).getCode()).isEqualTo(Status.Code.CANCELLED);
-        Await.until(() -> abandoned.cancelled);
-        assertThatThrownBy(() ->
-                        ClientCalls.blockingUnaryCall(
-                                channel, PeerProtocol.MEMBERS, CallOptions.DEFAULT, Bytes.EMPTY))
-                .hasMessageStartingWith("UNIMPLEMENTED");
-        CallOptions hurried = CallOptions.DEFAULT.withDeadlineAfter(50, TimeUnit.MILLISECONDS);
-        assertThatThrownBy(() ->
-                        ClientCalls.blockingUnaryCall(
-                                channel, PeerProtocol.ASK, hurried, Bytes.EMPTY))
-                .hasMessageStartingWith("DEADLINE_EXCEEDED");
+        cancelled.onLoop(() -> cancelled.stream.cancel("no longer needed"));
+        assertThat(cancelled.status().getCode()).isEqualTo(Status.Code.CANCELLED);
+        Await.until(() -> abandoned.closed);
+        assertThat(call(PeerProtocol.MEMBERS, Bytes.EMPTY, Await.TIMEOUT).get())
+                .isEqualTo(Status.Code.UNIMPLEMENTED);
+        assertThat(call(PeerProtocol.ASK, Bytes.EMPTY, Duration.ofMillis(50)).get())
+                .isEqualTo(Status.Code.DEADLINE_EXCEEDED);
 
-        callee.call.request(1);
-        caller.call.sendMessage(random(3));
-        assertThat(next(callee.messages)).isEqualTo(random(3));
-        server.shutdownNow();
-        assertThat(next(caller.status).isOk()).isFalse();
-        Await.until(() -> callee.cancelled);
+        caller.send(random(3));
+        assertThat(callee.read()).isEqualTo(random(3));
+        server.close();
+        assertThat(caller.status().isOk()).isFalse();
+        Await.until(() -> callee.closed);
     }
 
     @Test
-    void sendOnTheOwnLoopReachesThePeerWithinItsTask() throws Exception {
+    void sendReachesThePeerWithinItsTask() throws Exception {
         connect(Ends.OWN_TO_OWN);
-        Outbound caller = new Outbound(STREAM);
+        Outbound caller = new Outbound();
         Inbound callee = accept(caller, false);
-        callee.call.request(1);
-
         Future<Bytes> received =
-                own.raftLoop()
-                        .submit(() -> {
-                            caller.call.sendMessage(random(100));
-                            return next(callee.messages);
-                        });
-
+                callerLoop.submit(() -> {
+                    caller.stream.send(new StreamMessage.Encoded(random(100)));
+                    return callee.read();
+                });
         assertThat(received.get()).isEqualTo(random(100));
     }
 
     @Test
-    void senderIsNotReadyUntilTheReceiverRequestsItsMessages() throws Exception {
+    void senderIsNotReadyUntilTheReceiverResumes() throws Exception {
         connect(Ends.OWN_TO_OWN);
-        Outbound caller = new Outbound(STREAM);
+        Outbound caller = new Outbound();
         Inbound callee = accept(caller, true);
-        own.raftLoop()
-                .submit(() -> {
-                    caller.notifiedReady = false;
-                    caller.call.sendMessage(random(1));
-                    caller.call.sendMessage(random(PeerSockets.WINDOW_BYTES + (1 << 20)));
-                })
-                .get();
-        // Other calls pass meanwhile, and would give window updates time to arrive.
+        caller.send(random(1));
+        caller.send(random(PeerSockets.WINDOW_BYTES + (1 << 20)));
+        // Other streams pass meanwhile, and would give window updates time to arrive.
         for (int i = 0; i < 30; i++) {
-            Outbound other = new Outbound(STREAM);
-            next(inbound).call.close(Status.ABORTED, new Metadata());
-            next(other.status);
+            Outbound other = new Outbound();
+            next(inbound).stream.close(Status.ABORTED);
+            other.status();
         }
-        assertThat(caller.call.isReady()).isFalse();
+        assertThat(caller.isReady()).isFalse();
 
-        callee.call.request(2);
-        Await.until(() -> caller.notifiedReady && caller.call.isReady());
+        caller.events.notifiedReady = false;
+        callee.read();
+        callee.read();
+        Await.until(() -> caller.events.notifiedReady && caller.isReady());
     }
 
     @Test
-    void refusesACallWhenTooManyAreWaiting() throws Exception {
+    void refusesAStreamWhenTooManyAreWaiting() throws Exception {
         connect(Ends.OWN_TO_OWN);
         for (int i = 0; i < PeerSockets.CALLS_PER_CONNECTION_MAX; i++) {
-            accept(new Outbound(STREAM), false);
+            accept(new Outbound(), false);
         }
         List<Outbound> waiting =
-                Stream.generate(() -> new Outbound(STREAM))
-                        .limit(PeerChannel.WAITING_CALLS_MAX)
-                        .toList();
-
-        assertThat(next(new Outbound(STREAM).status).getCode())
-                .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
-        channel.shutdownNow();
-        assertThat(next(waiting.getLast().status).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-    }
-
-    @Test
-    void connectionWithOnlyAnAcceptedRpcIsNotLimited() throws Exception {
-        connect(Ends.OWN_TO_OWN);
-        Outbound caller = new Outbound(PeerProtocol.ASK);
-        Bytes large = random(UnverifiedConnections.CONNECTION_BYTES_MAX);
-        // Another call flushes the headers, and its response follows the acceptance.
-        Outbound other = new Outbound(STREAM);
-        Inbound callee = next(inbound);
-        callee.call.request(1);
-        next(inbound).call.close(Status.ABORTED, new Metadata());
-        next(other.status);
-
-        caller.call.sendMessage(large);
-        caller.call.halfClose();
-        assertThat(next(callee.messages)).isEqualTo(large);
+                Stream.generate(Outbound::new).limit(PeerChannel.WAITING_CALLS_MAX).toList();
+        assertThat(new Outbound().status().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        connection.close();
+        assertThat(waiting.getLast().status().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
     }
 
     @Test
     void reportsWhyItCannotConnect() throws Exception {
         connect(Ends.OWN_TO_OWN);
-        server.shutdownNow().awaitTermination();
-
-        assertThat(next(new Outbound(STREAM).status).getCause()).isInstanceOf(IOException.class);
+        server.close();
+        assertThat(server.awaitClosed(Await.TIMEOUT.toNanos())).isTrue();
+        assertThat(new Outbound().status().getCause()).isInstanceOf(IOException.class);
     }
 }

@@ -3,15 +3,13 @@ package io.jangada.server.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
 import io.jangada.transport.Address;
-import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.codec.Headers;
+import io.jangada.transport.internal.codec.StreamMessage;
+import io.jangada.transport.internal.socket.OutboundStream;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -26,8 +24,6 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** Plays a proxy by hand, frame by frame. */
 final class PeerChannelTest {
@@ -53,30 +49,22 @@ final class PeerChannelTest {
         proxy.setSoTimeout(30_000);
     }
 
-    private final class Stream extends ClientCall.Listener<Bytes> {
-        final ClientCall<Bytes, Bytes> call =
-                channel.newCall(
-                        PeerProtocol.ASK.toBuilder().setType(MethodType.BIDI_STREAMING).build(),
-                        CallOptions.DEFAULT);
-        final CompletableFuture<Status.Code> result = new CompletableFuture<>();
-
-        Stream() {
-            call.start(this, new Metadata());
-        }
-
-        @Override
-        public void onClose(Status status, Metadata trailers) {
-            result.complete(status.getCode());
-        }
+    private final class Stream {
+        final TestOpener opener = new TestOpener(new Headers());
+        final OutboundStream stream = channel.open(opener);
 
         void assertFails() {
-            assertThat(result).succeedsWithin(Await.TIMEOUT).isEqualTo(Status.Code.UNAVAILABLE);
+            assertThat(opener.status)
+                    .succeedsWithin(Await.TIMEOUT)
+                    .extracting(Status::getCode)
+                    .isEqualTo(Status.Code.UNAVAILABLE);
         }
     }
 
     @AfterEach
     void terminates() throws Exception {
-        assertThat(channel.shutdownNow().awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+        channel.close();
+        assertThat(channel.awaitClosed(Await.TIMEOUT.toNanos())).isTrue();
         assertThat(sockets.shutdown(Await.TIMEOUT)).isTrue();
         for (Socket socket : accepted) {
             socket.close();
@@ -136,9 +124,9 @@ final class PeerChannelTest {
             later.assertFails();
         }
 
-        covered.call.sendMessage(Bytes.EMPTY);
+        channel.executor.execute(() -> covered.stream.send(new StreamMessage.Encoded(Bytes.EMPTY)));
         assertThat(await(old, DATA)).isEqualTo(coveredId);
-        covered.call.cancel("done", null);
+        channel.executor.execute(() -> covered.stream.cancel("done"));
         assertThatThrownBy(() -> await(old, PING))
                 .as("closed before any keep-alive ping")
                 .isInstanceOf(EOFException.class);
@@ -155,9 +143,9 @@ final class PeerChannelTest {
             send(socket, goAway(await(socket, HEADERS)));
         }
         streams.removeLast().assertFails();
-        assertThat(streams).noneMatch(stream -> stream.result.isDone());
+        assertThat(streams).noneMatch(stream -> stream.opener.status.isDone());
 
-        channel.shutdownNow();
+        channel.close();
         streams.forEach(Stream::assertFails);
     }
 

@@ -2,17 +2,15 @@ package io.jangada.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Drainable;
 import io.jangada.node.Frame;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
+import io.jangada.transport.internal.codec.DrainableMessage;
 import io.jangada.transport.internal.codec.EncodedFrame;
 import io.jangada.transport.internal.codec.FrameBatch;
-import io.jangada.transport.internal.codec.PeerProtocol;
-import io.jangada.transport.internal.codec.ReceivedMessage;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -22,14 +20,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 final class PeerMessageCodecTest {
     @ParameterizedTest
     @CsvSource({"1, false", "1, true", "7, false", "100000, true"})
-    void batchHasGrpcsBytesAndSurvivesAnySplit(int readBytes, boolean trusted) throws IOException {
+    void batchHasGrpcsBytesAndSurvivesAnySplit(int readBytes, boolean trusted) {
         Payload payload = new Payload(Payload.Kind.COMMAND, Bytes.utf8("value".repeat(4000)));
         EncodedFrame frame =
                 EncodedFrame.of(
@@ -37,31 +34,26 @@ final class PeerMessageCodecTest {
                                 1,
                                 new Message.Forward(1, Sizes.of(payload.size())),
                                 List.of(payload)));
-        FrameBatch batch =
-                new FrameBatch.Outgoing(new ServerId(7), List.of(frame, frame), 2 * frame.bytes());
+        FrameBatch batch = FrameBatch.of(new ServerId(7), List.of(frame, frame));
         ByteArrayOutputStream expected = new ByteArrayOutputStream();
-        ((Drainable) PeerProtocol.FRAMES.streamRequest(batch)).drainTo(expected);
+        new DrainableMessage(batch).drainTo(expected);
 
-        ByteBuf encoded =
-                PeerMessageCodec.encode(
-                        PeerProtocol.FRAMES.streamRequest(batch), ByteBufAllocator.DEFAULT);
+        ByteBuf encoded = PeerMessageCodec.encode(batch, ByteBufAllocator.DEFAULT);
         ByteBuf twice = Unpooled.copiedBuffer(encoded, encoded);
         encoded.release();
         PeerMessageCodec codec = new PeerMessageCodec(expected.size());
-        List<FrameBatch> received = new ArrayList<>();
+        List<Bytes> received = new ArrayList<>();
         while (twice.isReadable()) {
             ByteBuf read = twice.readSlice(Math.min(readBytes, twice.readableBytes()));
             while (read.isReadable()) {
                 byte[] message = codec.read(read, trusted);
                 if (message != null) {
-                    received.add(PeerProtocol.FRAMES.parseRequest(new ReceivedMessage(message)));
+                    received.add(Bytes.owned(message));
                 }
             }
         }
 
-        assertThat(received)
-                .hasSize(2)
-                .containsOnly(new FrameBatch.Incoming(Bytes.owned(expected.toByteArray())));
+        assertThat(received).hasSize(2).containsOnly(Bytes.owned(expected.toByteArray()));
     }
 
     /** No JVM can allocate an array of this length. */

@@ -2,9 +2,6 @@ package io.jangada.server.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerServiceDefinition;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
@@ -12,6 +9,8 @@ import io.jangada.transport.TransportLimits;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.PeerProtocol;
 import io.jangada.transport.internal.socket.ChunkCounter;
+import io.jangada.transport.internal.socket.StreamHandler;
+import io.jangada.transport.internal.socket.StreamListener;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -32,6 +31,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -57,17 +58,16 @@ final class PeerServerHandlerTest {
                         1,
                         "a=1",
                         TransportLimits.DEFAULT);
-        var definition =
-                ServerServiceDefinition.builder(PeerProtocol.SERVICE)
-                        .addMethod(
-                                PeerProtocol.FRAMES,
-                                (call, _) -> {
-                                    counters.add(call.getAttributes().get(ChunkCounter.KEY));
-                                    call.sendHeaders(new Metadata());
-                                    return new ServerCall.Listener<>() {};
-                                })
-                        .build();
-        var service = new PeerServerHandler.Service(definition, 100, socket.eventLoop());
+        StreamHandler handler =
+                (stream, _) -> {
+                    counters.add(Objects.requireNonNull(stream.chunks()));
+                    stream.trust(false);
+                    stream.accept();
+                    return StreamListener.NONE;
+                };
+        var service =
+                new PeerServerHandler.Service(
+                        Map.of(PeerProtocol.FRAMES, handler), 100, socket.eventLoop());
         var endpoints = new PeerEndpoints(1, new MemoryAccount(16 << 20, "", System::nanoTime));
         new PeerServer(settings, service, socket.eventLoop(), endpoints).accept(socket);
         socket.writeInbound(Http2CodecUtil.connectionPrefaceBuf().copy());
@@ -96,7 +96,7 @@ final class PeerServerHandlerTest {
     }
 
     private void openStream() {
-        String path = "/" + PeerProtocol.FRAMES.getFullMethodName();
+        String path = "/" + PeerProtocol.FRAMES;
         String block =
                 "838604%02x%s0f1010%s".formatted(path.length(), hex(path), hex("application/grpc"));
         send(SETTINGS + "%06x010400000001%s".formatted(block.length() / 2, block));

@@ -1,7 +1,9 @@
 package io.jangada.transport.internal.codec;
 
+import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.Check;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -20,7 +22,13 @@ public enum BytesMarshaller implements MethodDescriptor.Marshaller<Bytes> {
     @Override
     public Bytes parse(InputStream stream) {
         try {
-            return Bytes.owned(stream.readAllBytes());
+            if (!(stream instanceof KnownLength)) {
+                return Bytes.owned(stream.readAllBytes());
+            }
+            byte[] bytes = new byte[stream.available()];
+            int length = stream.readNBytes(bytes, 0, bytes.length);
+            Check.that(length == bytes.length, "gRPC delivered fewer bytes than it announced");
+            return Bytes.owned(bytes);
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);
         }

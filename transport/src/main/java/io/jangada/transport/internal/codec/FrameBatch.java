@@ -1,15 +1,46 @@
 package io.jangada.transport.internal.codec;
 
-import io.jangada.raft.Bytes;
+import io.jangada.node.storage.Payload;
 import io.jangada.raft.ServerId;
 
 import java.util.List;
 
-/** One gRPC message on a peer stream, holding any number of frames. */
-public sealed interface FrameBatch {
-    /** A batch to send. {@code bytes} is the size of the frames, without the batch header. */
-    record Outgoing(ServerId from, List<EncodedFrame> frames, long bytes) implements FrameBatch {}
+/**
+ * One message of a stream of frames. {@link FrameReader} parses it.
+ *
+ * @param size that of the frames and the batch's header
+ */
+public record FrameBatch(ServerId from, List<EncodedFrame> frames, int size)
+        implements StreamMessage {
+    public static FrameBatch of(ServerId from, List<EncodedFrame> frames) {
+        long size = PeerProtocol.BATCH_HEADER_BYTES;
+        for (int i = 0; i < frames.size(); i++) {
+            size += frames.get(i).bytes();
+        }
+        return new FrameBatch(from, frames, Math.toIntExact(size));
+    }
 
-    /** A received batch that has not been parsed. gRPC's message size limit bounds its length. */
-    record Incoming(Bytes bytes) implements FrameBatch {}
+    @Override
+    public void writeTo(Sink sink) {
+        sink.reserve(PeerProtocol.BATCH_HEADER_BYTES)
+                .put((byte) PeerProtocol.PROTOCOL_VERSION)
+                .putLong(from.value());
+        for (int i = 0; i < frames.size(); i++) {
+            write(frames.get(i), sink);
+        }
+    }
+
+    private static void write(EncodedFrame encoded, Sink sink) {
+        sink.reserve(PeerProtocol.FRAME_HEADER_BYTES)
+                .putInt((int) encoded.bytes() - 4)
+                .putLong(encoded.frame().group())
+                .putInt(encoded.message().size());
+        sink.put(encoded.message());
+        List<Payload> payloads = encoded.frame().payloads();
+        for (int i = 0; i < payloads.size(); i++) {
+            Payload payload = payloads.get(i);
+            sink.reserve(PeerProtocol.PAYLOAD_HEADER_BYTES).put((byte) payload.kind().code());
+            sink.put(payload.bytes());
+        }
+    }
 }

@@ -1,7 +1,5 @@
 package io.jangada.transport.internal.codec;
 
-import io.grpc.MethodDescriptor;
-import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
 import io.jangada.transport.TransportLimits;
 
@@ -9,8 +7,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The constants and gRPC method descriptors of the peer protocol. {@code transport/DESIGN.md}
- * describes the wire format.
+ * The constants and methods of the peer protocol. {@code transport/DESIGN.md} describes the wire
+ * format.
  */
 public final class PeerProtocol {
     /**
@@ -28,42 +26,28 @@ public final class PeerProtocol {
     /** The size of a payload header: its kind. The message holds the payload's size. */
     static final int PAYLOAD_HEADER_BYTES = 1;
 
-    public static final String SERVICE = "jangada.peer.Peer";
+    private static final String SERVICE = "jangada.peer.Peer";
 
     /**
      * A stream of batches. The receiver sends no messages; it accepts the stream with headers or
      * closes it. The method is bidirectional because gRPC would otherwise withhold the headers
      * until the response.
      */
-    public static final MethodDescriptor<FrameBatch, FrameBatch> FRAMES =
-            MethodDescriptor.<FrameBatch, FrameBatch>newBuilder()
-                    .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-                    .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, "Frames"))
-                    .setRequestMarshaller(FrameBatchMarshaller.INSTANCE)
-                    .setResponseMarshaller(FrameBatchMarshaller.INSTANCE)
-                    .build();
+    public static final String FRAMES = SERVICE + "/Frames";
 
     /** Returns the cluster's configuration to a joining server, which does not know its id yet. */
-    public static final MethodDescriptor<Bytes, Bytes> MEMBERS = unary("Members");
+    public static final String MEMBERS = SERVICE + "/Members";
 
     /** Like {@link #MEMBERS}, but only for a member that has run before. */
-    public static final MethodDescriptor<Bytes, Bytes> FORMER_MEMBER = unary("FormerMember");
+    public static final String FORMER_MEMBER = SERVICE + "/FormerMember";
 
     /** An RPC outside the Raft protocol, sent on the {@link ConnectionType#CONTROL} connection. */
-    public static final MethodDescriptor<Bytes, Bytes> ASK = unary("Ask");
+    public static final String ASK = SERVICE + "/Ask";
 
     /** The most bytes of UTF-8 in the initial cluster, which is sent in a header. */
     public static final int INITIAL_CLUSTER_BYTES_MAX = 16 << 10;
 
     private PeerProtocol() {}
-
-    /** {@link PeerMessages} encodes and decodes the messages. */
-    private static MethodDescriptor<Bytes, Bytes> unary(String name) {
-        return MethodDescriptor.newBuilder(BytesMarshaller.INSTANCE, BytesMarshaller.INSTANCE)
-                .setType(MethodDescriptor.MethodType.UNARY)
-                .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, name))
-                .build();
-    }
 
     /** The size in bytes of the largest gRPC message. */
     public static int messageBytesMax(TransportLimits limits) {

@@ -1,25 +1,21 @@
 package io.jangada.transport.internal.connection;
 
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor.MethodType;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-
-import org.jspecify.annotations.Nullable;
+import io.jangada.raft.Bytes;
+import io.jangada.transport.internal.codec.Headers;
+import io.jangada.transport.internal.socket.InboundStream;
+import io.jangada.transport.internal.socket.StreamHandler;
+import io.jangada.transport.internal.socket.StreamListener;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.function.Consumer;
 
 /**
- * Moves inbound calls from their socket's event loop to the handshake loop, because verifying a
- * hello may wait for the disk. Only the messages of an open stream stay on the socket's loop. A
- * stream requests one message at a time, which keeps them in order.
+ * Moves inbound streams from their socket's event loop to the handshake loop, because verifying a
+ * hello may wait for the disk. Only the frames of an open stream stay on the socket's loop.
  */
-final class HandshakeOffloader implements ServerInterceptor {
+final class HandshakeOffloader {
     private final Executor handshakeLoop;
 
     /** A caller that resets its calls could otherwise queue any number behind a slow disk. */
@@ -31,89 +27,74 @@ final class HandshakeOffloader implements ServerInterceptor {
         this.waitingCalls = new Semaphore(waitingCallsMax);
     }
 
-    @Override
-    public <Q, R> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        if (!waitingCalls.tryAcquire()) {
-            call.close(
-                    Status.UNAVAILABLE.withDescription(
-                            "too many calls wait for their handshake; try again"),
-                    new Metadata());
-            return new ServerCall.Listener<>() {};
-        }
-        OffloadedListener<Q> listener = new OffloadedListener<>(call);
-        execute(
-                call,
-                () -> {
-                    waitingCalls.release();
-                    listener.started = next.startCall(call, headers);
-                });
-        return listener;
+    /** The listeners of {@code handler} must not block in {@code onMessage}. */
+    StreamHandler offload(StreamHandler handler) {
+        return (stream, headers) -> {
+            if (!waitingCalls.tryAcquire()) {
+                return stream.refuse(
+                        Status.UNAVAILABLE.withDescription(
+                                "too many calls wait for their handshake; try again"));
+            }
+            OffloadedListener listener = new OffloadedListener(stream);
+            execute(
+                    stream,
+                    () -> {
+                        waitingCalls.release();
+                        listener.started = handler.onOpened(stream, headers);
+                    });
+            return listener;
+        };
     }
 
-    /** Runs a step of {@code call} on the handshake loop. Like gRPC, ends the call if it throws. */
-    void execute(ServerCall<?, ?> call, Runnable step) {
+    /** Runs a step of {@code stream} on the handshake loop, and ends the stream if it throws. */
+    void execute(InboundStream stream, Runnable step) {
         handshakeLoop.execute(() -> {
             try {
-                step.run();
-            } catch (RuntimeException | Error failure) {
-                if (failure instanceof RejectedExecutionException && call.isCancelled()) {
-                    return; // The transport has closed, and the call's event loop has ended.
-                }
                 try {
-                    call.close(Status.UNKNOWN.withCause(failure), new Metadata());
-                } catch (IllegalStateException alreadyClosed) {
-                    failure.addSuppressed(alreadyClosed);
+                    step.run();
+                } catch (RuntimeException | Error failure) {
+                    stream.close(Status.UNKNOWN.withCause(failure));
+                    throw failure;
                 }
-                throw failure;
+            } catch (RejectedExecutionException ignored) {
+                // The transport has closed, and the stream's event loop has ended.
             }
         });
     }
 
-    private final class OffloadedListener<Q> extends ServerCall.Listener<Q> {
-        private final ServerCall<Q, ?> call;
-        private final boolean streaming;
-        private volatile ServerCall.@Nullable Listener<Q> started;
+    private final class OffloadedListener implements StreamListener {
+        private final InboundStream stream;
+        private volatile StreamListener started = NONE;
 
-        OffloadedListener(ServerCall<Q, ?> call) {
-            this.call = call;
-            this.streaming = call.getMethodDescriptor().getType() != MethodType.UNARY;
+        OffloadedListener(InboundStream stream) {
+            this.stream = stream;
         }
 
         @Override
-        public void onMessage(Q message) {
-            ServerCall.Listener<Q> listener = started;
-            if (streaming && listener != null) {
-                listener.onMessage(message);
-            } else {
-                forward(later -> later.onMessage(message));
+        public boolean onMessage(Bytes message) {
+            StreamListener listener = started;
+            if (!listener.equals(NONE)) {
+                return listener.onMessage(message);
             }
-        }
-
-        @Override
-        public void onHalfClose() {
-            forward(ServerCall.Listener::onHalfClose);
-        }
-
-        @Override
-        public void onCancel() {
-            forward(ServerCall.Listener::onCancel);
-        }
-
-        @Override
-        public void onComplete() {
-            forward(ServerCall.Listener::onComplete);
-        }
-
-        private void forward(Consumer<ServerCall.Listener<Q>> event) {
+            // The handler has resumed the stream, but not returned yet.
             execute(
-                    call,
+                    stream,
                     () -> {
-                        ServerCall.Listener<Q> listener = started;
-                        if (listener != null) {
-                            event.accept(listener);
+                        if (started.onMessage(message)) {
+                            stream.resume();
                         }
                     });
+            return false;
+        }
+
+        @Override
+        public void onHalfClosed() {
+            execute(stream, () -> started.onHalfClosed());
+        }
+
+        @Override
+        public void onClosed(Status status, Headers trailers) {
+            execute(stream, () -> started.onClosed(status, trailers));
         }
     }
 }

@@ -1,13 +1,6 @@
 package io.jangada.transport.internal.connection;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptors;
-import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.stub.MetadataUtils;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport.Receiver;
 import io.jangada.node.boot.Ruling;
@@ -20,6 +13,7 @@ import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.EncodedFrame;
 import io.jangada.transport.internal.codec.FrameBatch;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerMessages;
 import io.jangada.transport.internal.codec.PeerProtocol;
 import io.jangada.transport.internal.handshake.BootExchange;
@@ -29,9 +23,11 @@ import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
 import io.jangada.transport.internal.socket.GrpcVersions;
 import io.jangada.transport.internal.socket.HostResolver;
+import io.jangada.transport.internal.socket.OutboundStream;
+import io.jangada.transport.internal.socket.PeerConnection;
+import io.jangada.transport.internal.socket.StreamOpener;
 import io.jangada.transport.internal.socket.TransportHost;
 import io.jangada.transport.internal.socket.UnaryCall;
-import io.jangada.transport.internal.socket.WaitingStream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +90,7 @@ public final class OutboundConnection {
     private volatile boolean awaitedByFounder;
 
     // Read by the thread that closes the transport.
-    private volatile @Nullable ManagedChannel lastChannel;
+    private volatile @Nullable PeerConnection lastConnection;
 
     // Read by every sender.
     private volatile boolean refused;
@@ -245,17 +241,18 @@ public final class OutboundConnection {
             if (last != null) {
                 // Shut down now: the event loop may be gone by the time the call ends.
                 last.cancel("this member closed the connection");
-                runOnSocketLoop(last.channel::shutdownNow);
+                runOnSocketLoop(last.connection::close);
             }
         });
     }
 
     /**
-     * Waits until {@link #close} has ended the channel, which needs the socket's loop until then.
+     * Waits until {@link #close} has ended the connection, which needs the socket's loop until
+     * then.
      */
     boolean awaitClosed(long timeoutNanos) throws InterruptedException {
-        ManagedChannel channel = lastChannel;
-        return channel == null || channel.awaitTermination(timeoutNanos, TimeUnit.NANOSECONDS);
+        PeerConnection last = lastConnection;
+        return last == null || last.awaitClosed(timeoutNanos);
     }
 
     private void runOnHandshakeLoop(Runnable task) {
@@ -289,9 +286,7 @@ public final class OutboundConnection {
             return;
         }
         attempt = next;
-        lastChannel = next.channel;
-        next.call.start(next, shared ? new Metadata() : hello());
-        next.call.request(1);
+        lastConnection = next.connection;
         if (!shared) {
             schedule(next::onConnectTimeout, limits.connectTimeout().toNanos());
         }
@@ -306,28 +301,28 @@ public final class OutboundConnection {
         return nanos - createdNanos >= FoundingExchange.FOUNDER_WAIT.toNanos();
     }
 
-    private Metadata hello() {
+    private Headers hello() {
         return helloExchange.helloHeaders(peer, type, receiver.electionTimeoutMillis());
     }
 
-    /** Sends queued frames for as long as gRPC's flow control allows. Runs on the socket's loop. */
+    /** Sends queued frames for as long as flow control allows. Runs on the socket's loop. */
     void drain() {
         Attempt current = attempt;
         if (current == null || !current.accepted) {
             return;
         }
-        // If gRPC is not ready, the drain stays scheduled and onReady resumes it.
+        // If the stream is not ready, the drain stays scheduled and onReady resumes it.
         boolean more = true;
-        while (more && !current.cancelled && current.call.isReady()) {
+        while (more && current.stream.isReady()) {
             SendQueue.PolledBatch polled = queue.pollBatch();
             more = polled.more();
             if (polled.batch().isEmpty()) {
                 return;
             }
-            counters.sentFrames.add(polled.batch().size());
-            counters.sentBytes.add(PeerProtocol.BATCH_HEADER_BYTES + polled.bytes());
-            current.call.sendMessage(
-                    new FrameBatch.Outgoing(settings.self(), polled.batch(), polled.bytes()));
+            FrameBatch batch = FrameBatch.of(settings.self(), polled.batch());
+            counters.sentFrames.add(batch.frames().size());
+            counters.sentBytes.add(batch.size());
+            current.stream.send(batch);
         }
     }
 
@@ -338,9 +333,7 @@ public final class OutboundConnection {
         current.accepted = true;
         refused = false;
         helloExchange.boots().onAccepted(peer);
-        if (shared) {
-            queue.setBudget(current.call.getAttributes().get(WaitingStream.BUDGET));
-        }
+        queue.setBudget(current.stream.budget());
         queue.open(); // before the peer counts as connected
         runOnSocketLoop(this::drain);
         if (type.carriesRaftMessages()) {
@@ -373,12 +366,12 @@ public final class OutboundConnection {
         schedule(() -> measureRoundTrip(current), ROUND_TRIP_INTERVAL_NANOS);
     }
 
-    private void onClosed(Attempt current, Status status, Metadata trailers) {
+    private void onClosed(Attempt current, Status status, Headers trailers) {
         if (current != attempt) {
             return;
         }
         attempt = null;
-        current.channel.shutdownNow();
+        current.connection.close();
         counters.droppedFrames.add(queue.close());
         boolean mayHaveLostFrames = current.accepted && type.carriesRaftMessages();
         if (mayHaveLostFrames) {
@@ -414,12 +407,12 @@ public final class OutboundConnection {
         }
         if (refused) {
             String description = String.valueOf(status.getDescription());
-            boolean removed = trailers.containsKey(HelloExchange.REMOVED_TRAILER);
+            boolean removed = trailers.get(HelloExchange.REMOVED_TRAILER) != null;
             helloExchange.onRefused(peer, current.address, description, removed, receiver);
         }
     }
 
-    private void reportToFoundingGuard(Attempt ended, Status status, Metadata trailers) {
+    private void reportToFoundingGuard(Attempt ended, Status status, Headers trailers) {
         String description = String.valueOf(status.getDescription());
         if (ended.accepted || isAfterFounderWait(ended.startNanos)) {
             awaitedByFounder = false;
@@ -525,24 +518,18 @@ public final class OutboundConnection {
     }
 
     /** One connection attempt, and the stream that it opens if it succeeds. */
-    private final class Attempt extends ClientCall.Listener<FrameBatch> implements WaitingStream {
+    private final class Attempt implements StreamOpener {
         private final Address address;
-        private final ManagedChannel channel;
-        private final ClientCall<FrameBatch, FrameBatch> call;
+        private final PeerConnection connection;
+        private final OutboundStream stream;
         private volatile long startNanos = host.clock().now();
         private volatile boolean accepted;
         private boolean timedOut;
 
-        // Owned by the socket's loop.
-        private boolean cancelled;
-
         Attempt(Address address) {
             this.address = address;
-            this.channel = loops.sockets().newPeerChannel(settings, address, socketLoop);
-            this.call =
-                    channel.newCall(
-                            PeerProtocol.FRAMES,
-                            CallOptions.DEFAULT.withOption(WaitingStream.OPTION, this));
+            this.connection = loops.sockets().connect(settings, address, socketLoop);
+            this.stream = connection.open(this);
         }
 
         @Override
@@ -551,7 +538,7 @@ public final class OutboundConnection {
         }
 
         @Override
-        public Metadata buildHello() {
+        public Headers buildHello() {
             startNanos = host.clock().now();
             return hello();
         }
@@ -575,17 +562,12 @@ public final class OutboundConnection {
         }
 
         void ask(Bytes request, long timeoutNanos, Consumer<@Nullable Bytes> callback) {
-            Channel withHello =
-                    ClientInterceptors.intercept(
-                            channel, MetadataUtils.newAttachHeadersInterceptor(hello()));
-            CallOptions options =
-                    CallOptions.DEFAULT
-                            .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
-                            .withMaxInboundMessageSize(PeerProtocol.messageBytesMax(limits));
-            UnaryCall.start(
-                    withHello.newCall(PeerProtocol.ASK, options),
+            connection.call(
+                    PeerProtocol.ASK,
+                    hello(),
                     PeerMessages.encodeContent(request),
-                    answer -> callback.accept(contentOf(answer)));
+                    timeoutNanos,
+                    new UnaryCall((answer, status) -> callback.accept(contentOf(answer))));
         }
 
         private static @Nullable Bytes contentOf(@Nullable Bytes answer) {
@@ -603,17 +585,13 @@ public final class OutboundConnection {
             }
         }
 
-        /** A call is not thread-safe, so the loop that writes to it also cancels it. */
         void cancel(String reason) {
-            runOnSocketLoop(() -> {
-                cancelled = true;
-                call.cancel(reason, null);
-            });
+            runOnSocketLoop(() -> stream.cancel(reason));
         }
 
         @Override
-        public void onHeaders(Metadata headers) {
-            runOnHandshakeLoop(() -> onAccepted(this));
+        public void onAccepted() {
+            loops.queueOnHandshakeLoop(() -> OutboundConnection.this.onAccepted(this));
         }
 
         @Override
@@ -621,9 +599,11 @@ public final class OutboundConnection {
             runOnSocketLoop(OutboundConnection.this::drain);
         }
 
+        /** Always queued, because a stream may fail before its attempt is the current one. */
         @Override
-        public void onClose(Status status, Metadata trailers) {
-            runOnHandshakeLoop(() -> onClosed(this, status, trailers));
+        public void onClosed(Status status, Headers trailers) {
+            loops.queueOnHandshakeLoop(
+                    () -> OutboundConnection.this.onClosed(this, status, trailers));
         }
     }
 }

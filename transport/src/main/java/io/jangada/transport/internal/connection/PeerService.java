@@ -1,14 +1,6 @@
 package io.jangada.transport.internal.connection;
 
-import io.grpc.Grpc;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.ServerInterceptors;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.grpc.stub.ServerCalls;
-import io.grpc.stub.StreamObserver;
 import io.jangada.node.Frame;
 import io.jangada.node.Transport.Receiver;
 import io.jangada.node.boot.BootGuard;
@@ -23,6 +15,7 @@ import io.jangada.transport.TransportLimits;
 import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.codec.FrameReader;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerMessages;
 import io.jangada.transport.internal.codec.PeerProtocol;
 import io.jangada.transport.internal.handshake.BootExchange;
@@ -31,28 +24,28 @@ import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.PeerDirectory;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
 import io.jangada.transport.internal.socket.ChunkCounter;
-import io.jangada.transport.internal.socket.TransportSockets;
+import io.jangada.transport.internal.socket.InboundStream;
+import io.jangada.transport.internal.socket.StreamHandler;
+import io.jangada.transport.internal.socket.StreamListener;
+import io.jangada.transport.internal.socket.UnaryRequest;
 
 import org.jspecify.annotations.Nullable;
 
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
-
 /**
- * The gRPC service that handles inbound streams and RPCs from peers.
+ * Handles the inbound streams and RPCs from peers.
  *
  * <p>A stream delivers frames only after its hello is accepted. A peer has one stream of each
  * connection type, and a newer stream replaces the older one.
  */
-public final class PeerService implements ServerCallHandler<FrameBatch, FrameBatch> {
+public final class PeerService {
     /** The most calls that wait for the handshake loop. */
     private static final int WAITING_CALLS_MAX = 256;
 
@@ -67,7 +60,7 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
     private final Answerer requestHandler;
     private final HandshakeOffloader offloader;
     // Shared by the event loops of all connections.
-    private final Map<StreamKey, InboundStream> streams = new ConcurrentHashMap<>();
+    private final Map<StreamKey, FrameStream> streams = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     private record StreamKey(ServerId from, ConnectionType type) {}
@@ -99,80 +92,72 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
         this.offloader = new HandshakeOffloader(handshakeLoop, WAITING_CALLS_MAX);
     }
 
-    public ServerServiceDefinition definition() {
-        ServerServiceDefinition methods =
-                ServerServiceDefinition.builder(PeerProtocol.SERVICE)
-                        .addMethod(PeerProtocol.FRAMES, this)
-                        .addMethod(
-                                PeerProtocol.MEMBERS,
-                                ServerCalls.asyncUnaryCall(this::handleMembers))
-                        .addMethod(
-                                PeerProtocol.FORMER_MEMBER,
-                                ServerCalls.asyncUnaryCall(this::handleFormerMember))
-                        .addMethod(PeerProtocol.ASK, this::startAskCall)
-                        .build();
-        return ServerInterceptors.intercept(methods, offloader);
+    public Map<String, StreamHandler> handlers() {
+        return Map.of(
+                PeerProtocol.FRAMES, offloader.offload(this::openFrames),
+                PeerProtocol.ASK, offloader.offload(this::openAsk),
+                PeerProtocol.MEMBERS, offloadUnary((call, request) -> handleMembers(call)),
+                PeerProtocol.FORMER_MEMBER, offloadUnary(this::handleFormerMember));
+    }
+
+    private StreamHandler offloadUnary(BiConsumer<InboundStream, Bytes> handler) {
+        return offloader.offload((call, headers) ->
+                UnaryRequest.read(call, request -> handler.accept(call, request)));
     }
 
     /** Returns the committed configuration to a server that wants to join. */
-    private void handleMembers(Bytes request, StreamObserver<Bytes> out) {
+    private void handleMembers(InboundStream call) {
         Members committed = peers.committed();
         if (committed == null || committed.all().isEmpty()) {
-            fail(
-                    out,
-                    Status.UNAVAILABLE,
-                    "the member does not know a configuration yet; try again");
-            return;
-        }
-        if (!peers.handshake().isSettled()) {
+            call.close(
+                    Status.UNAVAILABLE.withDescription(
+                            "the member does not know a configuration yet; try again"));
+        } else if (!peers.handshake().isSettled()) {
             // The caller would conclude from an outdated answer that it is not a member.
-            fail(out, Status.UNAVAILABLE, "its configuration may be out of date; try again");
-            return;
+            call.close(
+                    Status.UNAVAILABLE.withDescription(
+                            "its configuration may be out of date; try again"));
+        } else {
+            call.respond(helloExchange.membersReply(committed));
         }
-        out.onNext(helloExchange.membersReply(committed));
-        out.onCompleted();
     }
 
-    private void handleFormerMember(Bytes request, StreamObserver<Bytes> out) {
+    private void handleFormerMember(InboundStream call, Bytes request) {
         try {
             if (helloExchange.isFormerMember(PeerMessages.FormerMemberRequest.decode(request))) {
-                handleMembers(request, out);
+                handleMembers(call);
             } else {
-                out.onError(Status.NOT_FOUND.asRuntimeException());
+                call.close(Status.NOT_FOUND);
             }
         } catch (Malformed malformed) {
-            fail(out, Status.INVALID_ARGUMENT, malformed.what());
+            call.close(Status.INVALID_ARGUMENT.withDescription(malformed.what()));
         }
     }
 
-    private ServerCall.Listener<Bytes> startAskCall(
-            ServerCall<Bytes, Bytes> call, Metadata headers) {
+    private StreamListener openAsk(InboundStream call, Headers headers) {
         if (!closed
-                && helloExchange.verify(headers, peerCertificate(call))
+                && helloExchange.verify(headers, call.callerCertificate())
                         instanceof HelloExchange.Accepted hello) {
             onPeersChanged.run(); // the hello may have advertised new addresses
-            return ServerCalls.<Bytes, Bytes>asyncUnaryCall(
-                            (request, out) -> handleAsk(hello.from(), request, out))
-                    .startCall(call, headers);
+            call.trust(
+                    /* onRaftLoop= */ false); // Behind a proxy, a connection may carry only RPCs.
+            return UnaryRequest.read(call, request -> handleAsk(call, hello.from(), request));
         }
-        call.close(
-                Status.FAILED_PRECONDITION.withDescription("the caller is not a verified member"),
-                new Metadata());
-        return new ServerCall.Listener<>() {};
+        return call.refuse(
+                Status.FAILED_PRECONDITION.withDescription("the caller is not a verified member"));
     }
 
     /** An empty request only measures the round-trip time, and gets an empty response. */
-    private void handleAsk(ServerId from, Bytes question, StreamObserver<Bytes> out) {
+    private void handleAsk(InboundStream call, ServerId from, Bytes question) {
         Bytes request;
         try {
             request = PeerMessages.decodeContent(question);
         } catch (Malformed malformed) {
-            fail(out, Status.INVALID_ARGUMENT, malformed.what());
+            call.close(Status.INVALID_ARGUMENT.withDescription(malformed.what()));
             return;
         }
         if (request.isEmpty()) {
-            out.onNext(Bytes.EMPTY);
-            out.onCompleted();
+            call.respond(Bytes.EMPTY);
             return;
         }
         requestHandler.answer(
@@ -180,16 +165,11 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
                 request,
                 response -> {
                     if (response == null) {
-                        out.onError(Status.UNAVAILABLE.asRuntimeException());
+                        call.close(Status.UNAVAILABLE);
                     } else {
-                        out.onNext(PeerMessages.encodeContent(response));
-                        out.onCompleted();
+                        call.respond(PeerMessages.encodeContent(response));
                     }
                 });
-    }
-
-    private static void fail(StreamObserver<Bytes> out, Status status, String description) {
-        out.onError(status.withDescription(description).asRuntimeException());
     }
 
     /** Stops delivering frames. */
@@ -203,17 +183,15 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
      * incarnation recorded.
      */
     public void endOutdatedStreams() {
-        streams.values().forEach(InboundStream::endIfOutOfDate);
+        streams.values().forEach(FrameStream::endIfOutOfDate);
     }
 
-    @Override
-    public ServerCall.Listener<FrameBatch> startCall(
-            ServerCall<FrameBatch, FrameBatch> call, Metadata headers) {
+    StreamListener openFrames(InboundStream call, Headers headers) {
         if (closed) {
             // The call has waited for the handshake loop, and ends with the server.
-            return new ServerCall.Listener<>() {};
+            return StreamListener.NONE;
         }
-        return switch (helloExchange.verify(headers, peerCertificate(call))) {
+        return switch (helloExchange.verify(headers, call.callerCertificate())) {
             case HelloExchange.Refused refused -> refuse(call, refused);
             case HelloExchange.Accepted accepted -> {
                 onPeersChanged.run(); // the hello may have advertised new addresses
@@ -238,26 +216,25 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
         };
     }
 
-    private ServerCall.Listener<FrameBatch> refuse(
-            ServerCall<FrameBatch, FrameBatch> call, HelloExchange.Refused refused) {
-        Metadata trailers = BootExchange.trailers(refused.ruling());
+    private StreamListener refuse(InboundStream call, HelloExchange.Refused refused) {
+        Headers trailers = BootExchange.trailers(refused.ruling());
         if (refused.ruling() instanceof Ruling.Deferred) {
             streams.values().stream()
                     .filter(stream -> stream.key.from().equals(refused.from()))
-                    .forEach(InboundStream::probe);
+                    .forEach(FrameStream::probe);
         }
         if (refused.ruling() instanceof Ruling.Deferred
                 || refused.ruling() instanceof Ruling.Readmitted) {
             // With this status the caller tries again soon.
             call.close(Status.UNAVAILABLE.withDescription(refused.description()), trailers);
-            return new ServerCall.Listener<>() {};
+            return StreamListener.NONE;
         }
         if (!helloExchange.isRoutine(refused.description())) {
             warnings.warn(
                     refused.description(),
                     "refused the peer at %s: %s"
                             .formatted(
-                                    address(call),
+                                    call.callerAddress(),
                                     HandshakeErrors.forRefuser(
                                             refused.description(), helloExchange.wording())));
         }
@@ -266,27 +243,24 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
             trailers.put(HelloExchange.REMOVED_TRAILER, "yes");
         }
         call.close(Status.FAILED_PRECONDITION.withDescription(refused.description()), trailers);
-        return new ServerCall.Listener<>() {};
+        return StreamListener.NONE;
     }
 
-    private ServerCall.Listener<FrameBatch> accept(
-            ServerCall<FrameBatch, FrameBatch> call,
+    private StreamListener accept(
+            InboundStream call,
             HelloExchange.Accepted hello,
             HelloExchange.@Nullable Provisional provisional) {
-        InboundStream stream = new InboundStream(call, hello, provisional);
-        Runnable moveToRaftLoop = call.getAttributes().get(TransportSockets.MOVE_TO_RAFT_LOOP);
-        if (moveToRaftLoop != null && provisional == null && hello.type().carriesRaftMessages()) {
-            moveToRaftLoop.run();
-        }
-        call.sendHeaders(new Metadata());
+        FrameStream stream = new FrameStream(call, hello, provisional);
+        call.trust(provisional == null && hello.type().carriesRaftMessages());
+        call.accept();
         if (hello.type().carriesRaftMessages()) {
             stream.peerCounters.countInboundStream();
         }
-        ChunkCounter chunks = call.getAttributes().get(ChunkCounter.KEY);
+        ChunkCounter chunks = call.chunks();
         if (chunks != null && hello.type() == ConnectionType.APPEND) {
             stream.peerCounters.countChunksOf(chunks);
         }
-        InboundStream older = streams.put(stream.key, stream);
+        FrameStream older = streams.put(stream.key, stream);
         if (older != null) {
             // The older stream is probably half-open, or the peer would not have reconnected.
             older.abort("a newer connection replaced this one");
@@ -294,28 +268,14 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
         if (hello.type() == ConnectionType.CONTROL && provisional == null) {
             receiver.advertised(hello.from(), hello.versions());
         }
-        call.request(1);
+        call.resume();
         stream.endIfOutOfDate(); // the configuration may have changed since the hello
         return stream;
     }
 
-    /** The caller's certificate, or null if none is required. */
-    public static @Nullable X509Certificate peerCertificate(ServerCall<?, ?> call) {
-        SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-        try {
-            return session == null ? null : (X509Certificate) session.getPeerCertificates()[0];
-        } catch (SSLPeerUnverifiedException none) {
-            return null;
-        }
-    }
-
-    private static String address(ServerCall<FrameBatch, FrameBatch> call) {
-        return String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
-    }
-
     /** One accepted stream of frames from a peer. */
-    private final class InboundStream extends ServerCall.Listener<FrameBatch> {
-        private final ServerCall<FrameBatch, FrameBatch> call;
+    private final class FrameStream implements StreamListener {
+        private final InboundStream call;
         private final HelloExchange.Accepted hello;
         private final StreamKey key;
 
@@ -330,8 +290,8 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
         private boolean ended;
         private boolean probed;
 
-        InboundStream(
-                ServerCall<FrameBatch, FrameBatch> call,
+        FrameStream(
+                InboundStream call,
                 HelloExchange.Accepted hello,
                 HelloExchange.@Nullable Provisional provisional) {
             this.call = call;
@@ -356,12 +316,12 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
 
         /**
          * Sends an empty batch, to which a host that no longer has the connection responds with a
-         * reset. The peer reads only one message, so a second would hide the stream's end.
+         * reset. A peer of 0.6.0 reads only one message, so a second would hide the stream's end.
          */
         synchronized void probe() {
             if (!ended && !probed) {
                 probed = true;
-                call.sendMessage(new FrameBatch.Outgoing(helloExchange.self(), List.of(), 0));
+                call.send(FrameBatch.of(helloExchange.self(), List.of()));
             }
         }
 
@@ -370,43 +330,46 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
         }
 
         @Override
-        public void onMessage(FrameBatch batch) {
-            // The marshaller parses no other kind.
-            Bytes bytes = ((FrameBatch.Incoming) batch).bytes();
-
+        public boolean onMessage(Bytes bytes) {
             List<Frame> frames;
             try {
                 frames = FrameReader.read(bytes, hello.from(), limits);
             } catch (Malformed malformed) {
                 warnings.warn(
                         "closed the connection of peer %s at %s: %s"
-                                .formatted(hello.from(), address(call), malformed.what()));
+                                .formatted(hello.from(), call.callerAddress(), malformed.what()));
                 end(Status.INVALID_ARGUMENT.withDescription(malformed.what()));
-                return;
+                return false;
             }
-            onFrames(frames, bytes.size());
+            return onFrames(frames, bytes.size());
         }
 
-        private void onFrames(List<Frame> frames, int bytes) {
+        /** Returns whether to read the next message. */
+        private boolean onFrames(List<Frame> frames, int bytes) {
             if (provisional != null || isFenced()) {
                 endIfOutOfDate(); // the sender may only now have been removed or replaced
             }
             // Read first: a peer that has not accepted this member cannot be a new partner yet.
             boolean mutual = helloExchange.boots().isAcceptedBy(hello.from());
             if (guarded != null && sharesFirstEntry(guarded, frames)) {
-                // The stream requests no further message until the partner is durable.
-                offloader.execute(
-                        call,
-                        () -> {
-                            if (isOpen()) {
-                                guarded.recordPartner();
-                                onFrames(frames, bytes);
-                            }
-                        });
-            } else if (deliver(frames, mutual)) {
-                peerCounters.receivedBytes.add(bytes);
-                peerCounters.receivedFrames.add(frames.size());
-                call.request(1);
+                // The stream stays paused until the partner is durable.
+                offloader.execute(call, () -> recordPartner(guarded, frames, bytes));
+                return false;
+            }
+            if (!deliver(frames, mutual)) {
+                return false;
+            }
+            peerCounters.receivedBytes.add(bytes);
+            peerCounters.receivedFrames.add(frames.size());
+            return true;
+        }
+
+        private void recordPartner(BootGuard.Connection connection, List<Frame> frames, int bytes) {
+            if (isOpen()) {
+                connection.recordPartner();
+                if (onFrames(frames, bytes)) {
+                    call.resume();
+                }
             }
         }
 
@@ -462,17 +425,12 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
         }
 
         @Override
-        public void onHalfClose() {
+        public void onHalfClosed() {
             end(Status.OK);
         }
 
         @Override
-        public void onCancel() {
-            markEnded();
-        }
-
-        @Override
-        public void onComplete() {
+        public void onClosed(Status status, Headers trailers) {
             markEnded();
         }
 
@@ -482,7 +440,7 @@ public final class PeerService implements ServerCallHandler<FrameBatch, FrameBat
 
         void end(Status status) {
             if (markEnded()) {
-                call.close(status, new Metadata());
+                call.close(status);
             }
         }
 

@@ -1,6 +1,5 @@
 package io.jangada.transport.internal.handshake;
 
-import io.grpc.Metadata;
 import io.jangada.node.Transport.Receiver;
 import io.jangada.node.boot.Boot;
 import io.jangada.node.boot.BootClaim;
@@ -16,6 +15,7 @@ import io.jangada.node.internal.advice.Wording;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.ProtoReader;
 import io.jangada.transport.internal.codec.ProtoWriter;
 
@@ -34,11 +34,9 @@ import java.util.TreeMap;
 public record BootExchange(ServerId self, @Nullable BootGuard guard, String logPrefix) {
     private static final System.Logger LOG = System.getLogger(BootExchange.class.getName());
 
-    private static final Metadata.Key<byte[]> RULING_TRAILER =
-            Metadata.Key.of("jangada-ruling-bin", Metadata.BINARY_BYTE_MARSHALLER);
+    private static final String RULING_TRAILER = "jangada-ruling-bin";
 
-    private static final Metadata.Key<byte[]> PARTNERS_HEADER =
-            Metadata.Key.of("jangada-partners-bin", Metadata.BINARY_BYTE_MARSHALLER);
+    private static final String PARTNERS_HEADER = "jangada-partners-bin";
 
     /** The wire code of a cause is its position here, from 1. */
     private static final List<Ruling.Cause> CAUSES =
@@ -91,23 +89,20 @@ public record BootExchange(ServerId self, @Nullable BootGuard guard, String logP
     /**
      * Adds {@link BootGuard#partners} as the message {@code Partners} of {@code handshake.proto}.
      */
-    void addPartners(Metadata headers) {
+    void addPartners(Headers headers) {
         List<Long> pairs = new ArrayList<>();
         if (guard != null) {
             guard.partners()
                     .forEach((id, incarnation) -> pairs.addAll(List.of(id.value(), incarnation)));
         }
         if (!pairs.isEmpty()) {
-            headers.put(
-                    PARTNERS_HEADER,
-                    new ProtoWriter().repeatedFixed64(1, pairs).toBytes().toArray());
+            headers.put(PARTNERS_HEADER, new ProtoWriter().repeatedFixed64(1, pairs).toBytes());
         }
     }
 
-    static Map<ServerId, Long> partnersOf(Metadata headers) throws Malformed {
-        byte[] bytes = headers.get(PARTNERS_HEADER);
-        List<Long> pairs =
-                bytes == null ? List.of() : new ProtoReader(Bytes.copyOf(bytes)).repeatedFixed64(1);
+    static Map<ServerId, Long> partnersOf(Headers headers) throws Malformed {
+        Bytes bytes = headers.get(PARTNERS_HEADER);
+        List<Long> pairs = bytes == null ? List.of() : new ProtoReader(bytes).repeatedFixed64(1);
         Map<ServerId, Long> partners = new TreeMap<>();
         for (int i = 0; i + 1 < pairs.size(); i += 2) {
             if (pairs.get(i) != 0) {
@@ -204,10 +199,10 @@ public record BootExchange(ServerId self, @Nullable BootGuard guard, String logP
      * Returns the trailers for a refusal, with the ruling if the caller has to act on it. The
      * ruling is the message {@code BootRuling} of {@code handshake.proto}.
      */
-    public static Metadata trailers(@Nullable Ruling ruling) {
+    public static Headers trailers(@Nullable Ruling ruling) {
         ProtoWriter wire = new ProtoWriter();
         ProtoWriter fields = new ProtoWriter();
-        Metadata trailers = new Metadata();
+        Headers trailers = new Headers();
         if (ruling instanceof Ruling.Refused(var cause, long readmission, boolean byLeader)) {
             int code = CAUSES.indexOf(cause) + 1;
             fields.uint32(1, code).uint64(2, readmission).bool(3, byLeader);
@@ -224,18 +219,18 @@ public record BootExchange(ServerId self, @Nullable BootGuard guard, String logP
         } else {
             return trailers;
         }
-        trailers.put(RULING_TRAILER, wire.toBytes().toArray());
+        trailers.put(RULING_TRAILER, wire.toBytes());
         return trailers;
     }
 
     /** Returns the ruling in {@code trailers}, or null if there is no valid one. */
-    public static @Nullable Ruling rulingOf(Metadata trailers) {
-        byte[] bytes = trailers.get(RULING_TRAILER);
+    public static @Nullable Ruling rulingOf(Headers trailers) {
+        Bytes bytes = trailers.get(RULING_TRAILER);
         if (bytes == null) {
             return null;
         }
         try {
-            ProtoReader wire = new ProtoReader(Bytes.copyOf(bytes));
+            ProtoReader wire = new ProtoReader(bytes);
             ProtoReader refused = wire.message(1);
             ProtoReader readmitted = wire.message(2);
             if (refused != null) {

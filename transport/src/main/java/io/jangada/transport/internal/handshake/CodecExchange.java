@@ -1,17 +1,16 @@
 package io.jangada.transport.internal.handshake;
 
-import io.grpc.Metadata;
 import io.jangada.node.Transport.Receiver;
 import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.raft.ServerId;
+import io.jangada.transport.internal.codec.Headers;
 
 import org.jspecify.annotations.Nullable;
 
 /** Advertises the application's codecs beside the hello, and compares a caller's. Thread-safe. */
 final class CodecExchange {
-    private static final Metadata.Key<String> HEADER =
-            Metadata.Key.of("jangada-codecs", Metadata.ASCII_STRING_MARSHALLER);
+    private static final String HEADER = "jangada-codecs";
 
     private volatile @Nullable PeerCodecs codecs;
 
@@ -29,15 +28,15 @@ final class CodecExchange {
         return known == null ? CodecSupport.DEFAULT : known.own();
     }
 
-    void advertise(Metadata headers) {
+    void advertise(Headers headers) {
         if (!own().equals(CodecSupport.DEFAULT)) {
             headers.put(HEADER, own().format());
         }
     }
 
     /** Returns null if the header is malformed. */
-    static @Nullable CodecSupport supportOf(Metadata headers) {
-        String text = headers.get(HEADER);
+    static @Nullable CodecSupport supportOf(Headers headers) {
+        String text = headers.text(HEADER);
         return text == null ? CodecSupport.DEFAULT : CodecSupport.parse(text);
     }
 

@@ -1,6 +1,5 @@
 package io.jangada.transport.internal.handshake;
 
-import io.grpc.Metadata;
 import io.jangada.node.boot.BootClaim;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.FoundingGuard;
@@ -10,6 +9,7 @@ import io.jangada.node.internal.advice.GuardWording;
 import io.jangada.node.internal.advice.Wording;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerProtocol;
 
 import org.jspecify.annotations.Nullable;
@@ -33,8 +33,7 @@ public final class FoundingExchange {
     private static final Duration ERROR_INTERVAL = Duration.ofSeconds(10);
 
     /** Whether the refusing member has log entries or a snapshot: "yes" or "no". */
-    private static final Metadata.Key<String> HAS_DATA_TRAILER =
-            Metadata.Key.of("jangada-has-data", Metadata.ASCII_STRING_MARSHALLER);
+    private static final String HAS_DATA_TRAILER = "jangada-has-data";
 
     private final @Nullable BootGuard guard;
     private final PeerDirectory peers;
@@ -72,7 +71,7 @@ public final class FoundingExchange {
     }
 
     /** Completes the trailers with which this member refuses a hello. */
-    public void addTo(Metadata trailers) {
+    public void addTo(Headers trailers) {
         if (guard != null) {
             trailers.put(HAS_DATA_TRAILER, hasEmptyLog() ? "no" : "yes");
         }
@@ -140,16 +139,16 @@ public final class FoundingExchange {
     }
 
     /** Takes the refusal of this member's hello. A peer has data unless it shows otherwise. */
-    public void onRefused(ServerId peer, String description, Metadata trailers) {
+    public void onRefused(ServerId peer, String description, Headers trailers) {
         if (guard == null) {
             return;
         }
         FoundingGuard founding = guard.founding();
-        String stated = trailers.get(HAS_DATA_TRAILER);
+        String stated = trailers.text(HAS_DATA_TRAILER);
         boolean hasData = stated == null ? !calledWithoutData.contains(peer) : !stated.equals("no");
         boolean otherDirectory = HandshakeErrors.isOtherIncarnation(description);
         boolean otherCluster = HandshakeErrors.isOtherCluster(description);
-        boolean removed = trailers.containsKey(HelloExchange.REMOVED_TRAILER);
+        boolean removed = trailers.get(HelloExchange.REMOVED_TRAILER) != null;
         if (otherDirectory) {
             founding.onKnownWithOtherDirectory(peer);
         } else if (otherCluster) {

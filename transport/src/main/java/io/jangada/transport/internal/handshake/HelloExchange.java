@@ -1,6 +1,5 @@
 package io.jangada.transport.internal.handshake;
 
-import io.grpc.Metadata;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.PeerHandshake;
 import io.jangada.node.Transport.Receiver;
@@ -22,6 +21,7 @@ import io.jangada.transport.Incarnations;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerMessages;
 import io.jangada.transport.internal.codec.PeerProtocol;
 
@@ -44,12 +44,10 @@ import java.util.Set;
  * only the first may record the peer's incarnation.
  */
 public final class HelloExchange {
-    static final Metadata.Key<byte[]> HELLO_HEADER =
-            Metadata.Key.of("jangada-hello-bin", Metadata.BINARY_BYTE_MARSHALLER);
+    static final String HELLO_HEADER = "jangada-hello-bin";
 
     /** The trailer that marks a refusal because the caller was removed from the cluster. */
-    public static final Metadata.Key<String> REMOVED_TRAILER =
-            Metadata.Key.of("jangada-removed", Metadata.ASCII_STRING_MARSHALLER);
+    public static final String REMOVED_TRAILER = "jangada-removed";
 
     private final TransportSettings settings;
     private final PeerDirectory peers;
@@ -167,7 +165,7 @@ public final class HelloExchange {
     }
 
     /** Builds the headers with this member's hello for a call to {@code peer}. */
-    public Metadata helloHeaders(ServerId peer, ConnectionType type, long electionTimeoutMillis) {
+    public Headers helloHeaders(ServerId peer, ConnectionType type, long electionTimeoutMillis) {
         Receiver own = member;
         HelloHeader.Versions versions =
                 own == null ? HelloHeader.Versions.ABSENT : HelloVersions.advertise(own);
@@ -185,7 +183,7 @@ public final class HelloExchange {
                         electionTimeoutMillis,
                         versions,
                         boots.ownBoots());
-        Metadata headers = new Metadata();
+        Headers headers = new Headers();
         headers.put(HELLO_HEADER, hello.encode());
         boots.addPartners(headers);
         codecs.advertise(headers);
@@ -204,8 +202,8 @@ public final class HelloExchange {
      *
      * @param certificate the caller's certificate; null if none is required
      */
-    public Verdict verify(Metadata headers, @Nullable X509Certificate certificate) {
-        byte[] bytes = headers.get(HELLO_HEADER);
+    public Verdict verify(Headers headers, @Nullable X509Certificate certificate) {
+        Bytes bytes = headers.get(HELLO_HEADER);
         if (bytes == null) {
             return new Refused("the call has no hello header");
         }

@@ -65,7 +65,7 @@ public record HelloHeader(
         }
     }
 
-    public byte[] encode() {
+    public Bytes encode() {
         ProtoWriter out =
                 new ProtoWriter()
                         .uint32(1, protocolVersion)
@@ -86,11 +86,11 @@ public record HelloHeader(
         if (boots != null) {
             out.message(30, boots.encode());
         }
-        return out.toBytes().toArray();
+        return out.toBytes();
     }
 
-    public static HelloHeader decode(byte[] bytes) throws Malformed {
-        ProtoReader in = new ProtoReader(Bytes.copyOf(bytes));
+    public static HelloHeader decode(Bytes bytes) throws Malformed {
+        ProtoReader in = new ProtoReader(bytes);
         ProtoReader boots = in.message(30);
         return new HelloHeader(
                 in.uint32(1),

@@ -1,12 +1,11 @@
 package io.jangada.transport.internal.mux;
 
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.socket.GrpcSockets;
 
-import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,18 +17,15 @@ import java.util.Objects;
  *
  * @param number the group, or the status code
  * @param text the method's full name, or the status description
- * @param metadata the headers, or the trailers
+ * @param headers the headers, or the trailers
  */
-record CallHeader(long number, String text, Metadata metadata) {
+record CallHeader(long number, String text, Headers headers) {
     /** A refusal may quote two initial clusters. */
     static final int BYTES_MAX = 2 * GrpcSockets.HEADER_BYTES_MAX;
 
     private static final int DESCRIPTION_CHARACTERS_MAX = BYTES_MAX / 4;
 
-    /** gRPC logs a stack trace for certain other names. */
-    private static final String NAME_PREFIX = "jangada-";
-
-    static Packet close(long id, Status status, Metadata trailers) {
+    static Packet close(long id, Status status, Headers trailers) {
         String text = Objects.requireNonNullElse(status.getDescription(), "");
         String shortened = text.substring(0, Math.min(text.length(), DESCRIPTION_CHARACTERS_MAX));
         return new CallHeader(status.getCode().value(), shortened, trailers)
@@ -43,13 +39,7 @@ record CallHeader(long number, String text, Metadata metadata) {
     Packet toPacket(Packet.Kind kind, long id) {
         List<Bytes> fields = new ArrayList<>();
         fields.add(Bytes.utf8(text));
-        for (String name : metadata.keys()) {
-            fields.add(Bytes.utf8(name));
-            fields.add(
-                    isBinary(name)
-                            ? Bytes.owned(Objects.requireNonNull(metadata.get(binaryKey(name))))
-                            : Bytes.utf8(Objects.requireNonNull(metadata.get(textKey(name)))));
-        }
+        headers.forEach((name, value) -> fields.addAll(List.of(Bytes.utf8(name), value)));
         byte[] body =
                 new byte
                         [Long.BYTES
@@ -62,26 +52,22 @@ record CallHeader(long number, String text, Metadata metadata) {
     }
 
     static CallHeader decode(Packet packet) throws Malformed {
-        if (packet.bodyBytes() > BYTES_MAX) {
+        if (packet.body().size() > BYTES_MAX) {
             throw new Malformed("a call header has more than " + BYTES_MAX + " bytes");
         }
         try {
-            ByteBuffer in = ByteBuffer.wrap(packet.body().readAllBytes());
-            CallHeader header = new CallHeader(in.getLong(), readText(in), new Metadata());
+            ByteBuffer in = packet.bytes().buffer();
+            CallHeader header = new CallHeader(in.getLong(), readText(in), new Headers());
             while (in.hasRemaining()) {
                 String name = readText(in);
-                if (!name.startsWith(NAME_PREFIX)) {
-                    throw new Malformed("a call header has a name without " + NAME_PREFIX);
+                if (!Headers.isPeerHeader(name)) {
+                    throw new Malformed("a call header has an invalid name");
                 }
-                if (isBinary(name)) {
-                    header.metadata.put(binaryKey(name), readField(in));
-                } else {
-                    header.metadata.put(textKey(name), readText(in));
-                }
+                header.headers.put(name, Bytes.owned(readField(in)));
             }
             return header;
-        } catch (IOException | BufferUnderflowException | IllegalArgumentException invalid) {
-            throw new Malformed("a call header is truncated, or has an invalid name");
+        } catch (BufferUnderflowException truncated) {
+            throw new Malformed("a call header is truncated");
         }
     }
 
@@ -97,17 +83,5 @@ record CallHeader(long number, String text, Metadata metadata) {
         byte[] field = new byte[length];
         in.get(field);
         return field;
-    }
-
-    private static boolean isBinary(String name) {
-        return name.endsWith(Metadata.BINARY_HEADER_SUFFIX);
-    }
-
-    private static Metadata.Key<byte[]> binaryKey(String name) {
-        return Metadata.Key.of(name, Metadata.BINARY_BYTE_MARSHALLER);
-    }
-
-    private static Metadata.Key<String> textKey(String name) {
-        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
     }
 }

@@ -1,18 +1,20 @@
 package io.jangada.transport.internal.mux;
 
-import io.grpc.ManagedChannel;
-import io.grpc.Server;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.socket.PeerConnection;
+import io.jangada.transport.internal.socket.SocketHandle;
+import io.jangada.transport.internal.socket.StreamHandler;
 import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** One group's view of its host's {@link SharedSockets}, whose addresses and TLS settings apply. */
@@ -55,20 +57,23 @@ record GroupSockets(
     }
 
     @Override
-    public Server newServer(TransportSettings settings, ServerServiceDefinition service) {
-        return new VirtualServer(inbound, group, service);
+    public SocketHandle listen(TransportSettings settings, Map<String, StreamHandler> handlers)
+            throws IOException {
+        GroupService service = new GroupService(inbound, group, handlers);
+        inbound.register(service);
+        return service;
     }
 
     @Override
-    public ManagedChannel newPeerChannel(
+    public PeerConnection connect(
             TransportSettings settings, Address address, ScheduledExecutorService loop) {
-        return new VirtualChannel(outbound, address, group, ConnectionType.CONTROL);
+        return new GroupConnection(outbound, address, group, ConnectionType.CONTROL);
     }
 
     @Override
-    public ManagedChannel newSeedChannel(
+    public PeerConnection connectToSeed(
             Address address, @Nullable PeerTls tls, Duration connectTimeout) {
-        return new VirtualChannel(outbound, address, group, ConnectionType.CONTROL);
+        return new GroupConnection(outbound, address, group, ConnectionType.CONTROL);
     }
 
     /** The loops belong to the host. */

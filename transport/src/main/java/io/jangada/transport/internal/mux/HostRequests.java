@@ -1,17 +1,15 @@
 package io.jangada.transport.internal.mux;
 
-import io.grpc.CallOptions;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
 import io.jangada.transport.internal.codec.ConnectionType;
-import io.jangada.transport.internal.connection.PeerService;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
+import io.jangada.transport.internal.socket.InboundStream;
+import io.jangada.transport.internal.socket.StreamHandler;
+import io.jangada.transport.internal.socket.UnaryCall;
+import io.jangada.transport.internal.socket.UnaryRequest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,58 +26,63 @@ final class HostRequests {
 
     static CompletableFuture<Bytes> ask(
             OutboundLinks links, Address host, Bytes request, Duration timeout) {
-        ResponseObserver observer = new ResponseObserver();
+        CompletableFuture<Bytes> result = new CompletableFuture<>();
+        UnaryCall call =
+                new UnaryCall((response, status) ->
+                        links.context.runOffLoop(() -> complete(result, response, status)));
         if (request.size() > SharedSockets.REQUEST_BYTES_MAX) {
-            observer.onError(
-                    LinkProtocol.tooLarge(request.size(), SharedSockets.REQUEST_BYTES_MAX)
-                            .asException());
+            complete(
+                    result,
+                    null,
+                    LinkProtocol.tooLarge(request.size(), SharedSockets.REQUEST_BYTES_MAX));
         } else {
-            CallOptions options =
-                    CallOptions.DEFAULT
-                            .withDeadlineAfter(
-                                    TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)
-                            .withExecutor(links.context::runOffLoop);
             // A large request delays no vote and no entry on the snapshot link.
-            VirtualChannel channel = new VirtualChannel(links, host, 0, ConnectionType.SNAPSHOT);
-            ClientCalls.asyncUnaryCall(
-                    channel.newCall(LinkProtocol.REQUEST, options), request, observer);
+            new GroupConnection(links, host, 0, ConnectionType.SNAPSHOT)
+                    .call(
+                            LinkProtocol.REQUEST,
+                            new Headers(),
+                            request,
+                            TimeUnit.NANOSECONDS.convert(timeout),
+                            call);
         }
-        return observer.result;
+        return result;
     }
 
-    static ServerServiceDefinition service(LinkContext context, HostRequestHandler handler) {
-        return ServerServiceDefinition.builder(LinkProtocol.SERVICE)
-                .addMethod(
-                        LinkProtocol.REQUEST, (call, headers) -> startCall(context, handler, call))
-                .build();
+    private static void complete(
+            CompletableFuture<Bytes> result, @Nullable Bytes response, Status status) {
+        if (response != null) {
+            result.complete(response);
+        } else {
+            String reason = RateLimitedLog.sanitize(String.valueOf(status.getDescription()));
+            result.completeExceptionally(new IOException(reason, status.asRuntimeException()));
+        }
     }
 
-    private static ServerCall.Listener<Bytes> startCall(
-            LinkContext context, HostRequestHandler handler, ServerCall<Bytes, Bytes> call) {
-        X509Certificate caller = PeerService.peerCertificate(call);
-        if (caller == null && context.settings.tls() != null) {
-            return LinkProtocol.refuse(
-                    call,
-                    Status.UNAUTHENTICATED.withDescription(
-                            "requests between hosts need mutual TLS, but the caller showed no"
-                                    + " certificate"));
-        }
-        call.request(1);
-        return new ServerCall.Listener<>() {
-            @Override
-            public void onMessage(Bytes request) {
-                var unused =
-                        CompletableFuture.completedFuture(request)
-                                .thenComposeAsync(
-                                        bytes -> handler.handle(bytes, caller), context::runOffLoop)
-                                .whenComplete(
-                                        (response, failure) -> respond(call, response, failure));
+    static StreamHandler serve(LinkContext context, HostRequestHandler handler) {
+        return (call, headers) -> {
+            X509Certificate caller = call.callerCertificate();
+            if (caller == null && context.settings.tls() != null) {
+                return call.refuse(
+                        Status.UNAUTHENTICATED.withDescription(
+                                "requests between hosts need mutual TLS, but the caller showed no"
+                                        + " certificate"));
             }
+            return UnaryRequest.read(
+                    call,
+                    request -> {
+                        var unused =
+                                CompletableFuture.completedFuture(request)
+                                        .thenComposeAsync(
+                                                bytes -> handler.handle(bytes, caller),
+                                                context::runOffLoop)
+                                        .whenComplete((response, failure) ->
+                                                respond(call, response, failure));
+                    });
         };
     }
 
     private static void respond(
-            ServerCall<Bytes, Bytes> call, @Nullable Bytes response, @Nullable Throwable failure) {
+            InboundStream call, @Nullable Bytes response, @Nullable Throwable failure) {
         Status status = Status.OK;
         if (failure != null) {
             // The stage has wrapped the handler's failure.
@@ -90,30 +93,9 @@ final class HostRequests {
         } else if (response != null && response.size() > SharedSockets.REQUEST_BYTES_MAX) {
             status = LinkProtocol.tooLarge(response.size(), SharedSockets.REQUEST_BYTES_MAX);
         } else if (response != null) {
-            call.sendMessage(response);
+            call.respond(response);
+            return;
         }
-        call.close(status, new Metadata());
-    }
-
-    private static final class ResponseObserver implements StreamObserver<Bytes> {
-        final CompletableFuture<Bytes> result = new CompletableFuture<>();
-
-        @Override
-        public void onNext(Bytes response) {
-            result.complete(response);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            String reason = String.valueOf(Status.fromThrowable(failure).getDescription());
-            result.completeExceptionally(new IOException(RateLimitedLog.sanitize(reason), failure));
-        }
-
-        @Override
-        public void onCompleted() {
-            if (!result.isDone()) {
-                result.completeExceptionally(new IOException("the host sent no response"));
-            }
-        }
+        call.close(status);
     }
 }

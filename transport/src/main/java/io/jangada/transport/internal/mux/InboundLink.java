@@ -1,33 +1,43 @@
 package io.jangada.transport.internal.mux;
 
-import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.jangada.raft.Malformed;
 import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.codec.Headers;
+import io.jangada.transport.internal.socket.ChunkCounter;
+import io.jangada.transport.internal.socket.GrpcServer;
+import io.jangada.transport.internal.socket.StreamHandler;
 
+import org.jspecify.annotations.Nullable;
+
+import java.net.SocketAddress;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A link from another host, which passes each virtual call to its group. */
+/** A link from another host, which passes each call to its group. */
 final class InboundLink extends LinkEnd {
-    final Attributes attributes;
+    final @Nullable X509Certificate callerCertificate;
+    final @Nullable SocketAddress callerAddress;
+    final @Nullable ChunkCounter chunks;
 
     private final InboundLinks links;
     private final ServerCall<PacketBatch, PacketBatch> stream;
-    private final Map<Long, VirtualServerCall<?, ?>> calls = new HashMap<>();
+    private final Map<Long, InboundCall> calls = new HashMap<>();
 
     InboundLink(
             LinkContext context, InboundLinks links, ServerCall<PacketBatch, PacketBatch> stream) {
         super(context, context.newBudget());
         this.links = links;
         this.stream = stream;
-        this.attributes = stream.getAttributes();
+        this.callerCertificate = GrpcServer.callerCertificate(stream);
+        this.callerAddress = stream.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        this.chunks = stream.getAttributes().get(ChunkCounter.KEY);
     }
 
     void accept(LinkHello hello) {
@@ -41,7 +51,7 @@ final class InboundLink extends LinkEnd {
 
     @Override
     void onPacket(Packet packet) throws Malformed {
-        VirtualServerCall<?, ?> call = calls.get(packet.id());
+        InboundCall call = calls.get(packet.id());
         switch (packet.kind()) {
             case HEARTBEAT -> {}
             case OPEN -> {
@@ -57,7 +67,7 @@ final class InboundLink extends LinkEnd {
             }
             case CLOSE -> {
                 if (call != null) {
-                    call.onCancelled();
+                    call.finish();
                 }
             }
             case ACCEPT, UNKNOWN_GROUP, GROUP_STARTED ->
@@ -66,22 +76,22 @@ final class InboundLink extends LinkEnd {
     }
 
     private void open(long id, CallHeader header) {
-        VirtualServer server = links.serverOf(header.number(), header.text());
-        if (server == null) {
+        GroupService service = links.serviceOf(header.number(), header.text());
+        if (service == null) {
             send(Packet.of(Packet.Kind.UNKNOWN_GROUP, id));
             return;
         }
-        ServerMethodDefinition<?, ?> method = server.service.getMethod(header.text());
-        if (method == null) {
+        StreamHandler handler = service.handlers.get(header.text());
+        if (handler == null) {
             Status unknown =
                     Status.UNIMPLEMENTED.withDescription("method " + header.text() + " is unknown");
-            send(CallHeader.close(id, unknown, new Metadata()));
+            send(CallHeader.close(id, unknown, new Headers()));
         } else if (calls.size() == LinkProtocol.CALLS_MAX) {
-            send(CallHeader.close(id, LinkProtocol.tooManyCalls(), new Metadata()));
+            send(CallHeader.close(id, LinkProtocol.tooManyCalls(), new Headers()));
         } else {
-            VirtualServerCall<?, ?> call = new VirtualServerCall<>(this, id, server, method);
+            InboundCall call = new InboundCall(this, id, service);
             calls.put(id, call);
-            call.start(header.metadata());
+            call.start(handler, header.headers());
         }
     }
 
@@ -107,16 +117,14 @@ final class InboundLink extends LinkEnd {
     @Override
     void onEnded(Status status) {
         links.remove(this);
-        List.copyOf(calls.values()).forEach(VirtualServerCall::onCancelled);
+        List.copyOf(calls.values()).forEach(InboundCall::finish);
         if (!stream.isCancelled()) {
             stream.close(status, new Metadata());
         }
         if (status.getCode() == Status.Code.INVALID_ARGUMENT) {
             context.warnings.warn(
                     "closed the link of the host at %s: %s"
-                            .formatted(
-                                    attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
-                                    status.getDescription()));
+                            .formatted(callerAddress, status.getDescription()));
         }
     }
 

@@ -4,9 +4,9 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.raft.Malformed;
+import io.jangada.transport.internal.socket.StreamHandler;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,42 +24,40 @@ final class InboundLinks implements ServerCallHandler<PacketBatch, PacketBatch> 
     private final Set<InboundLink> links = new LinkedHashSet<>();
 
     // Written by the threads that start and close the groups and the host.
-    private final Map<Long, VirtualServer> groups = new ConcurrentHashMap<>();
-    private volatile @Nullable VirtualServer hostServer;
+    private final Map<Long, GroupService> groups = new ConcurrentHashMap<>();
+    private volatile @Nullable GroupService hostService;
 
     InboundLinks(LinkContext context, OutboundLinks outbound) {
         this.context = context;
         this.outbound = outbound;
     }
 
-    void setHostService(ServerServiceDefinition service) {
-        hostServer = new VirtualServer(this, 0, service);
+    void setHostHandler(StreamHandler handler) {
+        hostService = new GroupService(this, 0, Map.of(LinkProtocol.REQUEST, handler));
     }
 
-    @Nullable VirtualServer serverOf(long group, String method) {
-        return method.equals(LinkProtocol.REQUEST.getFullMethodName())
-                ? hostServer
-                : groups.get(group);
+    @Nullable GroupService serviceOf(long group, String method) {
+        return method.equals(LinkProtocol.REQUEST) ? hostService : groups.get(group);
     }
 
     /** May be called on any thread. The announcement follows every refusal of that group. */
-    void register(VirtualServer server) throws IOException {
-        if (groups.putIfAbsent(server.group, server) != null) {
-            throw new IOException("this host already runs group " + server.group);
+    void register(GroupService service) throws IOException {
+        if (groups.putIfAbsent(service.group, service) != null) {
+            throw new IOException("this host already runs group " + service.group);
         }
         context.groups.incrementAndGet();
         context.queueOnLoop(() ->
                 links.forEach(
-                        link -> link.send(Packet.of(Packet.Kind.GROUP_STARTED, server.group))));
+                        link -> link.send(Packet.of(Packet.Kind.GROUP_STARTED, service.group))));
     }
 
     /** May be called on any thread. */
-    void unregister(VirtualServer server) {
-        if (groups.remove(server.group, server)) {
+    void unregister(GroupService service) {
+        if (groups.remove(service.group, service)) {
             context.groups.decrementAndGet();
             context.queueOnLoop(() -> {
-                server.abortCalls();
-                outbound.forEach(link -> link.forgetUnknownGroup(server.group));
+                service.abortCalls();
+                outbound.forEach(link -> link.forgetUnknownGroup(service.group));
             });
         }
     }
@@ -79,8 +77,8 @@ final class InboundLinks implements ServerCallHandler<PacketBatch, PacketBatch> 
                             .formatted(
                                     call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                                     refusal.what()));
-            return LinkProtocol.refuse(
-                    call, Status.FAILED_PRECONDITION.withDescription(refusal.what()));
+            call.close(Status.FAILED_PRECONDITION.withDescription(refusal.what()), new Metadata());
+            return new ServerCall.Listener<>() {};
         }
     }
 

@@ -64,7 +64,7 @@ final class LinkContext {
         this.freeBytes = new AtomicLong(budgetBytes());
     }
 
-    /** The size of the largest message of a virtual call. */
+    /** The size of the largest message of a call. */
     int bodyBytesMax() {
         return Math.max(
                 PeerProtocol.messageBytesMax(settings.limits()), SharedSockets.REQUEST_BYTES_MAX);

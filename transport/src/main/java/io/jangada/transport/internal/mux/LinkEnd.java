@@ -60,7 +60,7 @@ abstract class LinkEnd {
 
     abstract void onPacket(Packet packet) throws Malformed;
 
-    /** Called once, to end the gRPC stream and all virtual calls. */
+    /** Called once, to end the gRPC stream and all calls on it. */
     abstract void onEnded(Status status);
 
     final boolean hasEnded() {

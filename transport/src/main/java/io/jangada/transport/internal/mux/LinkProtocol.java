@@ -1,12 +1,13 @@
 package io.jangada.transport.internal.mux;
 
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.jangada.raft.Bytes;
 import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.socket.GrpcServer;
+import io.jangada.transport.internal.socket.StreamHandler;
+
+import java.util.Map;
 
 /** The methods and limits of the protocol between hosts. transport/DESIGN.md has the format. */
 final class LinkProtocol {
@@ -19,9 +20,8 @@ final class LinkProtocol {
                     .setFullMethodName(SERVICE + "/Link")
                     .build();
 
-    /** A virtual call to the host itself, whose group number means nothing. */
-    static final MethodDescriptor<Bytes, Bytes> REQUEST =
-            PeerProtocol.ASK.toBuilder().setFullMethodName(SERVICE + "/Request").build();
+    /** A call to the host itself, whose group number means nothing. */
+    static final String REQUEST = SERVICE + "/Request";
 
     /** The most calls on one link, open or waiting. */
     static final int CALLS_MAX = 1 << 17;
@@ -47,24 +47,18 @@ final class LinkProtocol {
 
     /** Returns a service that tells a member without a host why it cannot call this port. */
     static ServerServiceDefinition refusePlainMembers() {
-        return ServerServiceDefinition.builder(PeerProtocol.SERVICE)
-                .addMethod(PeerProtocol.FRAMES, LinkProtocol::refusePlainMember)
-                .addMethod(PeerProtocol.MEMBERS, LinkProtocol::refusePlainMember)
-                .addMethod(PeerProtocol.FORMER_MEMBER, LinkProtocol::refusePlainMember)
-                .build();
-    }
-
-    private static <T> ServerCall.Listener<T> refusePlainMember(
-            ServerCall<T, T> call, Metadata headers) {
-        return refuse(
-                call,
+        Status refusal =
                 Status.FAILED_PRECONDITION.withDescription(
                         "a RaftHost listens at this address, and only other hosts can be its peers;"
-                                + " check the address"));
-    }
-
-    static <T> ServerCall.Listener<T> refuse(ServerCall<T, T> call, Status status) {
-        call.close(status, new Metadata());
-        return new ServerCall.Listener<>() {};
+                                + " check the address");
+        StreamHandler refuse = (stream, headers) -> stream.refuse(refusal);
+        return GrpcServer.service(
+                Map.of(
+                        PeerProtocol.FRAMES,
+                        refuse,
+                        PeerProtocol.MEMBERS,
+                        refuse,
+                        PeerProtocol.FORMER_MEMBER,
+                        refuse));
     }
 }

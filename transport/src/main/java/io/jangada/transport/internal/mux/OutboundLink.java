@@ -1,6 +1,5 @@
 package io.jangada.transport.internal.mux;
 
-import io.grpc.Attributes;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.jangada.raft.Malformed;
@@ -10,7 +9,6 @@ import io.jangada.transport.internal.codec.ConnectionType;
 import io.jangada.transport.internal.connection.OutboundConnection;
 import io.jangada.transport.internal.socket.GrpcVersions;
 import io.jangada.transport.internal.socket.QueueBudget;
-import io.jangada.transport.internal.socket.WaitingStream;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,19 +38,18 @@ final class OutboundLink {
     final Address address;
     final ConnectionType type;
     final QueueBudget budget;
-    final Attributes attributes;
 
     private final LinkContext context;
 
     // Each call is in one of these three.
-    private final Map<Long, VirtualClientCall<?, ?>> open = new HashMap<>();
-    private final LinkedHashSet<VirtualClientCall<?, ?>> waiting = new LinkedHashSet<>();
+    private final Map<Long, OutboundCall> open = new HashMap<>();
+    private final LinkedHashSet<OutboundCall> waiting = new LinkedHashSet<>();
 
     /** The groups that the other host does not run, with the streams that wait for each. */
-    private final Map<Long, List<VirtualClientCall<?, ?>>> unknownGroups = new HashMap<>();
+    private final Map<Long, List<OutboundCall>> unknownGroups = new HashMap<>();
 
     /** The open streams whose hello has no answer yet. */
-    private final Set<VirtualClientCall<?, ?>> handshakes = new HashSet<>();
+    private final Set<OutboundCall> handshakes = new HashSet<>();
 
     private @Nullable DialedLinkEnd end;
     private @Nullable Future<?> reconnect;
@@ -68,11 +65,10 @@ final class OutboundLink {
         this.address = address;
         this.type = type;
         this.budget = context.newBudget();
-        this.attributes = Attributes.newBuilder().set(WaitingStream.BUDGET, budget).build();
     }
 
     /** Takes a call, which must {@link #remove} itself when it ends. */
-    void add(VirtualClientCall<?, ?> call) {
+    void add(OutboundCall call) {
         unusedTicks = 0;
         if (++calls > LinkProtocol.CALLS_MAX) {
             call.finish(LinkProtocol.tooManyCalls());
@@ -82,8 +78,8 @@ final class OutboundLink {
                 connectNow();
             }
         } else if (call.isStream()) {
-            List<VirtualClientCall<?, ?>> absent = unknownGroups.get(call.group);
-            Collection<VirtualClientCall<?, ?>> queue = absent == null ? waiting : absent;
+            List<OutboundCall> absent = unknownGroups.get(call.group);
+            Collection<OutboundCall> queue = absent == null ? waiting : absent;
             queue.add(call);
             startHandshakes();
         } else {
@@ -91,18 +87,18 @@ final class OutboundLink {
         }
     }
 
-    void remove(VirtualClientCall<?, ?> call) {
+    void remove(OutboundCall call) {
         calls--;
         open.remove(call.id);
         waiting.remove(call);
-        List<VirtualClientCall<?, ?>> absent = unknownGroups.get(call.group);
+        List<OutboundCall> absent = unknownGroups.get(call.group);
         if (absent != null) {
             absent.remove(call);
         }
         endHandshake(call);
     }
 
-    private void open(VirtualClientCall<?, ?> call) {
+    private void open(OutboundCall call) {
         waiting.remove(call);
         open.put(call.id, call);
         call.open(Objects.requireNonNull(end));
@@ -113,13 +109,13 @@ final class OutboundLink {
                 && end.isAccepted()
                 && handshakes.size() < LinkProtocol.HANDSHAKES_MAX
                 && !waiting.isEmpty()) {
-            VirtualClientCall<?, ?> next = waiting.getFirst();
+            OutboundCall next = waiting.getFirst();
             handshakes.add(next);
             open(next);
         }
     }
 
-    private void endHandshake(VirtualClientCall<?, ?> call) {
+    private void endHandshake(OutboundCall call) {
         if (handshakes.remove(call)) {
             startHandshakes();
         }
@@ -127,7 +123,7 @@ final class OutboundLink {
 
     /** Forgets that the other host does not run {@code group}, so its streams ask again. */
     void forgetUnknownGroup(long group) {
-        List<VirtualClientCall<?, ?>> absent = unknownGroups.remove(group);
+        List<OutboundCall> absent = unknownGroups.remove(group);
         if (absent != null) {
             waiting.addAll(absent);
             startHandshakes();
@@ -143,26 +139,26 @@ final class OutboundLink {
             case UNKNOWN_GROUP -> ifOpen(packet, this::onUnknownGroup);
             case CLOSE -> {
                 CallHeader header = CallHeader.decode(packet);
-                ifOpen(packet, call -> call.finish(header.status(), header.metadata()));
+                ifOpen(packet, call -> call.finish(header.status(), header.headers()));
             }
             case OPEN, HALF_CLOSE ->
                     throw new Malformed("only the calling host may send " + packet.kind());
         }
     }
 
-    private void ifOpen(Packet packet, Consumer<VirtualClientCall<?, ?>> event) {
-        VirtualClientCall<?, ?> call = open.get(packet.id());
+    private void ifOpen(Packet packet, Consumer<OutboundCall> event) {
+        OutboundCall call = open.get(packet.id());
         if (call != null) {
             event.accept(call);
         }
     }
 
-    private void onAccepted(VirtualClientCall<?, ?> call) {
+    private void onAccepted(OutboundCall call) {
         call.onAccepted();
         endHandshake(call);
     }
 
-    private void onUnknownGroup(VirtualClientCall<?, ?> call) {
+    private void onUnknownGroup(OutboundCall call) {
         if (call.isStream()) {
             unknownGroups.putIfAbsent(call.group, new ArrayList<>(1));
         }
@@ -243,8 +239,8 @@ final class OutboundLink {
         }
         unknownGroups.values().forEach(waiting::addAll);
         unknownGroups.clear();
-        List<VirtualClientCall<?, ?>> failed = new ArrayList<>(open.values());
-        for (VirtualClientCall<?, ?> call : waiting) {
+        List<OutboundCall> failed = new ArrayList<>(open.values());
+        for (OutboundCall call : waiting) {
             if (closed || call.onUnreachable(attemptNanos)) {
                 failed.add(call);
             }
@@ -283,8 +279,8 @@ final class OutboundLink {
         }
         // These ask again and do not just fail: the group may have started during our own pause.
         List<Long> due = new ArrayList<>();
-        for (List<VirtualClientCall<?, ?>> absent : unknownGroups.values()) {
-            for (VirtualClientCall<?, ?> call : absent) {
+        for (List<OutboundCall> absent : unknownGroups.values()) {
+            for (OutboundCall call : absent) {
                 if (call.onUnreachable(0)) {
                     due.add(call.group);
                 }

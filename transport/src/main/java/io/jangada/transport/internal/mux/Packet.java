@@ -1,19 +1,15 @@
 package io.jangada.transport.internal.mux;
 
+import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
-import io.jangada.transport.internal.codec.ReceivedMessage;
-
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import io.jangada.transport.internal.codec.StreamMessage;
 
 /**
  * One event on a link.
  *
  * @param id the call that the event belongs to; the group for {@link Kind#GROUP_STARTED}
- * @param body can be read once
  */
-record Packet(Kind kind, long id, InputStream body, int bodyBytes) {
+record Packet(Kind kind, long id, StreamMessage body) {
     static final int HEADER_BYTES = 1 + 8 + 4;
 
     /** What a queued packet takes on the heap beside its body. */
@@ -52,23 +48,23 @@ record Packet(Kind kind, long id, InputStream body, int bodyBytes) {
     }
 
     static Packet of(Kind kind, long id, byte[] body) {
-        return new Packet(kind, id, new ReceivedMessage(body), body.length);
+        return new Packet(kind, id, new StreamMessage.Encoded(Bytes.owned(body)));
     }
 
-    /** {@code body} comes from a marshaller, and must know its length. */
-    static Packet message(long id, InputStream body) {
-        try {
-            return new Packet(Kind.MESSAGE, id, body, body.available());
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
+    static Packet message(long id, StreamMessage body) {
+        return new Packet(Kind.MESSAGE, id, body);
+    }
+
+    /** Returns the body of a received packet. */
+    Bytes bytes() {
+        return ((StreamMessage.Encoded) body).bytes();
     }
 
     int wireBytes() {
-        return HEADER_BYTES + bodyBytes;
+        return HEADER_BYTES + body.size();
     }
 
     int heapBytes() {
-        return OVERHEAD_BYTES + bodyBytes;
+        return OVERHEAD_BYTES + body.size();
     }
 }

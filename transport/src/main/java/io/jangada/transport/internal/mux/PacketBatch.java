@@ -1,15 +1,14 @@
 package io.jangada.transport.internal.mux;
 
-import io.grpc.Drainable;
 import io.grpc.MethodDescriptor;
 import io.jangada.raft.Malformed;
-import io.jangada.transport.internal.codec.DrainOnlyStream;
+import io.jangada.transport.internal.codec.DrainableMessage;
+import io.jangada.transport.internal.codec.StreamMessage;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,18 +19,38 @@ import java.util.List;
  *
  * @param defect why a received message cannot be parsed; it then has no packets
  */
-record PacketBatch(List<Packet> packets, @Nullable String defect) {
+record PacketBatch(List<Packet> packets, @Nullable String defect) implements StreamMessage {
     /** A larger packet is sent alone. */
     static final int BYTES_MAX = 256 << 10;
 
     static final int PACKETS_MAX = 4096;
+
+    @Override
+    public int size() {
+        int bytes = 0;
+        for (Packet packet : packets) {
+            bytes += packet.wireBytes();
+        }
+        return bytes;
+    }
+
+    @Override
+    public void writeTo(Sink sink) {
+        for (Packet packet : packets) {
+            sink.reserve(Packet.HEADER_BYTES)
+                    .put((byte) packet.kind().code)
+                    .putLong(packet.id())
+                    .putInt(packet.body().size());
+            packet.body().writeTo(sink);
+        }
+    }
 
     enum Marshaller implements MethodDescriptor.Marshaller<PacketBatch> {
         INSTANCE;
 
         @Override
         public InputStream stream(PacketBatch batch) {
-            return new DrainablePackets(batch.packets());
+            return new DrainableMessage(batch);
         }
 
         @Override
@@ -70,45 +89,6 @@ record PacketBatch(List<Packet> packets, @Nullable String defect) {
                 packets.add(Packet.of(kind, id, body));
             }
             return packets;
-        }
-    }
-
-    /** Serializes the packets while gRPC drains it into the socket's buffer. */
-    private static final class DrainablePackets extends DrainOnlyStream {
-        private final List<Packet> packets;
-        private int bytes;
-
-        DrainablePackets(List<Packet> packets) {
-            this.packets = packets;
-            for (Packet packet : packets) {
-                bytes += packet.wireBytes();
-            }
-        }
-
-        @Override
-        public int available() {
-            return bytes;
-        }
-
-        @Override
-        public int drainTo(OutputStream target) throws IOException {
-            byte[] header = new byte[Packet.HEADER_BYTES];
-            ByteBuffer fields = ByteBuffer.wrap(header);
-            for (Packet packet : packets) {
-                fields.clear()
-                        .put((byte) packet.kind().code)
-                        .putLong(packet.id())
-                        .putInt(packet.bodyBytes());
-                target.write(header);
-                if (packet.body() instanceof Drainable body) {
-                    body.drainTo(target);
-                } else {
-                    packet.body().transferTo(target);
-                }
-            }
-            int drained = bytes;
-            bytes = 0;
-            return drained;
         }
     }
 }

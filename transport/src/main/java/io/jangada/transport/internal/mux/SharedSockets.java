@@ -32,7 +32,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * The port, threads and connections that all groups of a host share. Each group's transport makes
- * virtual calls, which travel on one link for each other host and connection type. Thread-safe.
+ * calls, which travel on one link for each other host and connection type. Thread-safe.
  */
 public final class SharedSockets implements AutoCloseable {
     /** The most bytes in a request between hosts, and in its response. */
@@ -114,7 +114,7 @@ public final class SharedSockets implements AutoCloseable {
             HostRequestHandler handler, List<ServerServiceDefinition> extraServices)
             throws IOException {
         Check.that(server == null && !closed, "the sockets were already started or closed");
-        inbound.setHostService(HostRequests.service(context, handler));
+        inbound.setHostHandler(HostRequests.serve(context, handler));
         try {
             NettyServerBuilder builder =
                     (NettyServerBuilder) context.sockets.configureServer(context.socketSettings);

@@ -7,8 +7,8 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.internal.codec.BytesMarshaller;
-import io.jangada.transport.internal.connection.PeerService;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
+import io.jangada.transport.internal.socket.GrpcServer;
 
 import org.jspecify.annotations.Nullable;
 
@@ -92,7 +92,7 @@ public final class AdminCallService {
         private void run() {
             Status status = Status.PERMISSION_DENIED;
             try {
-                handler.authorize(PeerService.peerCertificate(call));
+                handler.authorize(GrpcServer.callerCertificate(call));
                 status = Status.ABORTED;
                 call.request(1);
                 call.sendHeaders(new Metadata());

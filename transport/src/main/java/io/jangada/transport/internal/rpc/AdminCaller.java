@@ -1,13 +1,12 @@
 package io.jangada.transport.internal.rpc;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.socket.SeedCalls;
+import io.jangada.transport.internal.socket.StreamListener;
 import io.jangada.transport.internal.socket.TransportSockets;
 
 import org.jspecify.annotations.Nullable;
@@ -28,22 +27,15 @@ public record AdminCaller(
 
     /**
      * Passes the responses to {@code sink} on the call's own event loop, so a slow sink holds the
-     * member back. All are requested at once, because the server module's sockets drop unrequested
-     * ones when a stream ends.
+     * member back.
      */
     public void call(Bytes request, AdminCallService.ResponseSink sink) throws IOException {
         try (SeedCalls calls = new SeedCalls(sockets.get())) {
-            ClientCall<Bytes, Bytes> call =
-                    calls.connect(address, tls, CONNECT_TIMEOUT)
-                            .newCall(
-                                    AdminCallService.METHOD,
-                                    CallOptions.DEFAULT.withDeadlineAfter(
-                                            timeout.toMillis(), TimeUnit.MILLISECONDS));
             CompletableFuture<@Nullable IOException> ended = new CompletableFuture<>();
-            call.start(
-                    new ClientCall.Listener<>() {
+            StreamListener listener =
+                    new StreamListener() {
                         @Override
-                        public void onMessage(Bytes response) {
+                        public boolean onMessage(Bytes response) {
                             try {
                                 if (!ended.isDone()) {
                                     sink.accept(response);
@@ -51,21 +43,25 @@ public record AdminCaller(
                             } catch (IOException failure) {
                                 ended.complete(failure);
                             }
+                            return true;
                         }
 
                         @Override
-                        public void onClose(Status status, Metadata trailers) {
+                        public void onClosed(Status status, Headers trailers) {
                             ended.complete(
                                     status.isOk()
                                             ? null
                                             : new CallFailure(
                                                     address, status, /* refused= */ false));
                         }
-                    },
-                    new Metadata());
-            call.request(Integer.MAX_VALUE);
-            call.sendMessage(request);
-            call.halfClose();
+                    };
+            calls.connect(address, tls, CONNECT_TIMEOUT)
+                    .call(
+                            AdminCallService.METHOD.getFullMethodName(),
+                            new Headers(),
+                            request,
+                            TimeUnit.NANOSECONDS.convert(timeout),
+                            listener);
             IOException failure = ended.join();
             if (failure != null) {
                 throw failure;

@@ -2,7 +2,6 @@ package io.jangada.transport.internal.socket;
 
 import io.grpc.CompressorRegistry;
 import io.grpc.DecompressorRegistry;
-import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.ServerBuilder;
 import io.jangada.transport.Address;
@@ -13,9 +12,13 @@ import io.jangada.transport.internal.codec.PeerProtocol;
 
 import org.jspecify.annotations.Nullable;
 
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 
 /** Adds the settings that hold for all {@link PeerSockets} to their gRPC servers and channels. */
 public final class GrpcSockets {
@@ -30,14 +33,33 @@ public final class GrpcSockets {
 
     private GrpcSockets() {}
 
-    static ManagedChannel newSeedChannel(
+    static PeerConnection connect(
+            TransportSettings settings,
+            Address address,
+            PeerSockets sockets,
+            ScheduledExecutorService loop) {
+        return new GrpcConnection(
+                peerChannelBuilder(settings, address, sockets, loop).build(),
+                PeerProtocol.messageBytesMax(settings.limits()));
+    }
+
+    static PeerConnection connectToSeed(
             Address address, @Nullable PeerTls tls, Duration connectTimeout, PeerSockets sockets) {
         ScheduledExecutorService loop = sockets.nextEventLoop();
+        return new GrpcConnection(
+                channelBuilder(address, tls, connectTimeout, sockets, loop)
+                        .directExecutor()
+                        .build(),
+                SEED_RESPONSE_BYTES_MAX);
+    }
 
-        return channelBuilder(address, tls, connectTimeout, sockets, loop)
-                .directExecutor()
-                .maxInboundMessageSize(SEED_RESPONSE_BYTES_MAX)
-                .build();
+    /** Returns the certificate of the other end, or null if it has shown none. */
+    public static @Nullable X509Certificate certificateOf(@Nullable SSLSession session) {
+        try {
+            return session == null ? null : (X509Certificate) session.getPeerCertificates()[0];
+        } catch (SSLPeerUnverifiedException none) {
+            return null;
+        }
     }
 
     /** Returns null for a plaintext address. */
@@ -81,7 +103,7 @@ public final class GrpcSockets {
         return channelBuilder(
                         address, settings.tls(), settings.limits().connectTimeout(), sockets, loop)
                 .directExecutor()
-                .maxInboundMessageSize(PeerProtocol.BATCH_HEADER_BYTES)
+
                 // Retries would buffer copies of sent messages outside the transport's limits.
                 .disableRetry()
                 .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)

@@ -1,8 +1,5 @@
 package io.jangada.transport.internal.socket;
 
-import io.grpc.ManagedChannel;
-import io.grpc.Server;
-import io.grpc.ServerServiceDefinition;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerSockets;
 import io.jangada.transport.PeerTls;
@@ -10,7 +7,9 @@ import io.jangada.transport.TransportSettings;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** Runs a transport on an application's own {@link PeerSockets}. */
@@ -33,20 +32,21 @@ public record PeerSocketsAdapter(PeerSockets sockets, ScheduledExecutorService r
     }
 
     @Override
-    public Server newServer(TransportSettings settings, ServerServiceDefinition service) {
-        return GrpcSockets.serverBuilder(settings, sockets).addService(service).build();
+    public SocketHandle listen(TransportSettings settings, Map<String, StreamHandler> handlers)
+            throws IOException {
+        return GrpcServer.start(GrpcSockets.serverBuilder(settings, sockets), handlers);
     }
 
     @Override
-    public ManagedChannel newPeerChannel(
+    public PeerConnection connect(
             TransportSettings settings, Address address, ScheduledExecutorService loop) {
-        return GrpcSockets.peerChannelBuilder(settings, address, sockets, loop).build();
+        return GrpcSockets.connect(settings, address, sockets, loop);
     }
 
     @Override
-    public ManagedChannel newSeedChannel(
+    public PeerConnection connectToSeed(
             Address address, @Nullable PeerTls tls, Duration connectTimeout) {
-        return GrpcSockets.newSeedChannel(address, tls, connectTimeout, sockets);
+        return GrpcSockets.connectToSeed(address, tls, connectTimeout, sockets);
     }
 
     @Override

@@ -1,14 +1,13 @@
 package io.jangada.transport.internal.socket;
 
-import io.grpc.CallOptions;
-import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Malformed;
 import io.jangada.transport.Address;
 import io.jangada.transport.Joining;
 import io.jangada.transport.PeerTls;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerMessages;
 import io.jangada.transport.internal.codec.PeerProtocol;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
@@ -24,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** The blocking calls of a server that has no identity yet, each on sockets of its own. */
@@ -36,7 +36,7 @@ public final class SeedCalls implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final TransportSockets sockets;
-    private final List<ManagedChannel> channels = new ArrayList<>();
+    private final List<PeerConnection> connections = new ArrayList<>();
 
     public SeedCalls(TransportSockets sockets) {
         this.sockets = sockets;
@@ -50,19 +50,34 @@ public final class SeedCalls implements AutoCloseable {
             Supplier<TransportSockets> newSockets)
             throws IOException {
         try (SeedCalls calls = new SeedCalls(newSockets.get())) {
-            ManagedChannel channel = calls.connect(seed, tls, SEED_CONNECT_TIMEOUT);
-            CallOptions options =
-                    CallOptions.DEFAULT.withDeadlineAfter(
-                            timeout.toMillis(), TimeUnit.MILLISECONDS);
-            return PeerMessages.decodeMembersReply(
-                    ClientCalls.blockingUnaryCall(
-                            channel, PeerProtocol.MEMBERS, options, Bytes.EMPTY));
-        } catch (StatusRuntimeException failed) {
+            CompletableFuture<Bytes> reply = new CompletableFuture<>();
+            UnaryCall listener =
+                    new UnaryCall((response, status) -> {
+                        if (response == null) {
+                            reply.completeExceptionally(status.asException());
+                        } else {
+                            reply.complete(response);
+                        }
+                    });
+            calls.connect(seed, tls, SEED_CONNECT_TIMEOUT)
+                    .call(
+                            PeerProtocol.MEMBERS,
+                            new Headers(),
+                            Bytes.EMPTY,
+                            TimeUnit.NANOSECONDS.convert(timeout),
+                            listener);
+            return PeerMessages.decodeMembersReply(reply.get());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the call was interrupted", interrupted);
+        } catch (ExecutionException failed) {
+            Status status = Status.fromThrowable(failed);
+            StatusRuntimeException cause = status.asRuntimeException();
             String reason =
-                    HostResolver.isUnknownHost(failed.getStatus())
+                    HostResolver.isUnknownHost(status)
                             ? "UNAVAILABLE: " + HostResolver.describeUnknownHost(seed)
-                            : String.valueOf(failed.getMessage());
-            throw new IOException(RateLimitedLog.sanitize(reason), failed);
+                            : String.valueOf(cause.getMessage());
+            throw new IOException(RateLimitedLog.sanitize(reason), cause);
         } catch (Malformed malformed) {
             throw new IOException(
                     "the member's response is malformed: " + malformed.what(), malformed);
@@ -91,16 +106,20 @@ public final class SeedCalls implements AutoCloseable {
             Bytes request = new PeerMessages.FormerMemberRequest(token, ownUrls).encode();
             CompletableFuture<@Nullable Bytes> first = new CompletableFuture<>();
             AtomicInteger unanswered = new AtomicInteger(callable.size());
+            BiConsumer<@Nullable Bytes, Status> onReply =
+                    (reply, status) -> {
+                        if (reply != null || unanswered.decrementAndGet() == 0) {
+                            first.complete(reply);
+                        }
+                    };
             for (Address founder : callable) {
-                ManagedChannel channel = calls.connect(founder, tls, FOUNDER_CONNECT_TIMEOUT);
-                UnaryCall.start(
-                        channel.newCall(PeerProtocol.FORMER_MEMBER, CallOptions.DEFAULT),
-                        request,
-                        reply -> {
-                            if (reply != null || unanswered.decrementAndGet() == 0) {
-                                first.complete(reply);
-                            }
-                        });
+                calls.connect(founder, tls, FOUNDER_CONNECT_TIMEOUT)
+                        .call(
+                                PeerProtocol.FORMER_MEMBER,
+                                new Headers(),
+                                request,
+                                FOUNDER_CALL_TIMEOUT.toNanos(),
+                                new UnaryCall(onReply));
             }
             return await(first);
         } catch (LinkageError failure) {
@@ -108,19 +127,19 @@ public final class SeedCalls implements AutoCloseable {
         }
     }
 
-    /** Returns a channel that {@link #close} ends. */
-    public ManagedChannel connect(Address address, @Nullable PeerTls tls, Duration timeout) {
-        channels.add(sockets.newSeedChannel(address, tls, timeout));
-        return channels.getLast();
+    /** Returns a connection that {@link #close} ends. */
+    public PeerConnection connect(Address address, @Nullable PeerTls tls, Duration timeout) {
+        connections.add(sockets.connectToSeed(address, tls, timeout));
+        return connections.getLast();
     }
 
     /** Waits, because Netty logs an error for a channel whose event loop ends before it. */
     @Override
     public void close() {
-        channels.forEach(ManagedChannel::shutdownNow);
+        connections.forEach(PeerConnection::close);
         try {
-            for (ManagedChannel channel : channels) {
-                channel.awaitTermination(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            for (PeerConnection connection : connections) {
+                connection.awaitClosed(CLOSE_TIMEOUT.toNanos());
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

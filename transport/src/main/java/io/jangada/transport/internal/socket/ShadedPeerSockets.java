@@ -1,9 +1,7 @@
 package io.jangada.transport.internal.socket;
 
-import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
-import io.grpc.Server;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
@@ -42,11 +40,13 @@ import io.jangada.transport.TransportSettings;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
@@ -101,8 +101,9 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
     }
 
     @Override
-    public Server newServer(TransportSettings settings, ServerServiceDefinition service) {
-        return configureServer(settings).addService(service).addServices(otherServices).build();
+    public SocketHandle listen(TransportSettings settings, Map<String, StreamHandler> handlers)
+            throws IOException {
+        return GrpcServer.start(configureServer(settings).addServices(otherServices), handlers);
     }
 
     /** Returns a builder that lacks only the services. */
@@ -116,15 +117,15 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
     }
 
     @Override
-    public ManagedChannel newPeerChannel(
+    public PeerConnection connect(
             TransportSettings settings, Address address, ScheduledExecutorService loop) {
-        return GrpcSockets.peerChannelBuilder(settings, address, this, loop).build();
+        return GrpcSockets.connect(settings, address, this, loop);
     }
 
     @Override
-    public ManagedChannel newSeedChannel(
+    public PeerConnection connectToSeed(
             Address address, @Nullable PeerTls tls, Duration connectTimeout) {
-        return GrpcSockets.newSeedChannel(address, tls, connectTimeout, this);
+        return GrpcSockets.connectToSeed(address, tls, connectTimeout, this);
     }
 
     static Executor directCallExecutor(ServerCall<?, ?> call, Metadata headers) {

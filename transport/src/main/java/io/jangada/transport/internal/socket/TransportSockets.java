@@ -1,9 +1,5 @@
 package io.jangada.transport.internal.socket;
 
-import io.grpc.Attributes;
-import io.grpc.ManagedChannel;
-import io.grpc.Server;
-import io.grpc.ServerServiceDefinition;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerSockets;
 import io.jangada.transport.PeerTls;
@@ -11,21 +7,17 @@ import io.jangada.transport.TransportSettings;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * The event loops, servers and channels of one transport. They apply the timeouts of {@link
+ * The event loops, ports and connections of one transport. They apply the timeouts of {@link
  * GrpcSockets}, and run all listeners on their event loops. Thread-safe.
  */
 public interface TransportSockets {
     String RAFT_THREAD_NAME = PeerSockets.THREAD_NAME + "-raft";
-
-    /**
-     * The attribute of an inbound call that moves its connection to the Raft thread. It is absent
-     * if all inbound connections start there.
-     */
-    Attributes.Key<Runnable> MOVE_TO_RAFT_LOOP = Attributes.Key.create("move-to-raft-loop");
 
     /**
      * The event loop of the control and append connections. A host runs its driver there too, so
@@ -43,7 +35,7 @@ public interface TransportSockets {
 
     /**
      * Whether many groups share the connections. These then connect, time out and log by
-     * themselves, and each stream of frames must be a {@link WaitingStream}.
+     * themselves; see {@link StreamOpener}.
      */
     default boolean isShared() {
         return false;
@@ -61,15 +53,16 @@ public interface TransportSockets {
 
     boolean isInEventLoop(ScheduledExecutorService loop);
 
-    /** Returns a server that is not started yet. */
-    Server newServer(TransportSettings settings, ServerServiceDefinition service);
+    /** Opens the peer port. {@code handlers} has the full names of the methods as its keys. */
+    SocketHandle listen(TransportSettings settings, Map<String, StreamHandler> handlers)
+            throws IOException;
 
-    /** Returns a channel that runs on {@code loop}, and connects at its first call. */
-    ManagedChannel newPeerChannel(
+    /** Returns a connection that runs on {@code loop}. */
+    PeerConnection connect(
             TransportSettings settings, Address address, ScheduledExecutorService loop);
 
-    /** Returns a channel for the calls of a server that has no identity yet. */
-    ManagedChannel newSeedChannel(Address address, @Nullable PeerTls tls, Duration connectTimeout);
+    /** Returns a connection for the calls of a server that has no identity yet. */
+    PeerConnection connectToSeed(Address address, @Nullable PeerTls tls, Duration connectTimeout);
 
     /** Stops the event loops, and returns whether they ended within {@code timeout}. */
     boolean shutdown(Duration timeout);

@@ -1,41 +1,35 @@
 package io.jangada.transport.internal.socket;
 
-import io.grpc.ClientCall;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
+import io.grpc.Status;
 import io.jangada.raft.Bytes;
+import io.jangada.transport.internal.codec.Headers;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
-/** A call with one request and one response, whose caller does not care why it fails. */
-public final class UnaryCall implements StreamObserver<Bytes> {
-    private final Consumer<@Nullable Bytes> callback;
+/** Listens to a call with one response. */
+public final class UnaryCall implements StreamListener {
+    private final BiConsumer<@Nullable Bytes, Status> callback;
     private @Nullable Bytes response;
 
-    private UnaryCall(Consumer<@Nullable Bytes> callback) {
+    /** {@code callback} receives the response, or null and the reason. */
+    public UnaryCall(BiConsumer<@Nullable Bytes, Status> callback) {
         this.callback = callback;
     }
 
-    /** {@code callback} receives the response, or null if the call fails. */
-    public static void start(
-            ClientCall<Bytes, Bytes> call, Bytes request, Consumer<@Nullable Bytes> callback) {
-        ClientCalls.asyncUnaryCall(call, request, new UnaryCall(callback));
-    }
-
     @Override
-    public void onNext(Bytes message) {
+    public boolean onMessage(Bytes message) {
         response = message;
+        return true;
     }
 
     @Override
-    public void onError(Throwable failure) {
-        callback.accept(null);
-    }
-
-    @Override
-    public void onCompleted() {
-        callback.accept(response);
+    public void onClosed(Status status, Headers trailers) {
+        if (status.isOk() && response == null) {
+            callback.accept(null, Status.INTERNAL.withDescription("the peer sent no response"));
+        } else {
+            callback.accept(status.isOk() ? response : null, status);
+        }
     }
 }

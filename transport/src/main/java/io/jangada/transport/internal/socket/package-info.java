@@ -1,4 +1,4 @@
-/** Servers and channels on gRPC's shaded Netty. */
+/** The stream port on which the transport runs, and its adapter for grpc-java. */
 @NullMarked
 package io.jangada.transport.internal.socket;
 

@@ -60,10 +60,9 @@ public class FrameReaderTest {
 
     public static byte[] batch(Frame... frames) throws IOException {
         List<EncodedFrame> parcels = Arrays.stream(frames).map(EncodedFrame::of).toList();
-        long bytes = parcels.stream().mapToLong(EncodedFrame::bytes).sum();
-        FrameBatch.Outgoing batch = new FrameBatch.Outgoing(TestTransport.id(1), parcels, bytes);
+        FrameBatch batch = FrameBatch.of(TestTransport.id(1), parcels);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (InputStream stream = FrameBatchMarshaller.INSTANCE.stream(batch)) {
+        try (InputStream stream = new DrainableMessage(batch)) {
             int known = stream.available();
             assertThat(((Drainable) stream).drainTo(out)).isEqualTo(known);
         }

@@ -2,9 +2,6 @@ package io.jangada.transport.internal.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.jangada.node.Frame;
 import io.jangada.node.boot.BootGuard;
@@ -17,20 +14,29 @@ import io.jangada.transport.Addresses;
 import io.jangada.transport.TestTransport;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.ConnectionType;
-import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.codec.FrameReaderTest;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.codec.StreamMessage;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.PeerDirectory;
+import io.jangada.transport.internal.socket.ChunkCounter;
+import io.jangada.transport.internal.socket.InboundStream;
+import io.jangada.transport.internal.socket.StreamHandler;
+import io.jangada.transport.internal.socket.StreamListener;
+import io.jangada.transport.internal.socket.UnaryRequest;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeSet;
 
@@ -61,33 +67,31 @@ class PeerServiceTest {
                 handshakeTasks::add);
     }
 
-    private ServerCall.Listener<FrameBatch> openStream(Call call) {
+    private StreamListener openStream(Call call) {
         return openStream(call, ConnectionType.CONTROL);
     }
 
-    private ServerCall.Listener<FrameBatch> openStream(Call call, ConnectionType lane) {
+    private StreamListener openStream(Call call, ConnectionType lane) {
         return openStream(call, lane, 1000);
     }
 
-    private ServerCall.Listener<FrameBatch> openStream(
-            Call call, ConnectionType lane, long electionTimeoutMillis) {
+    private StreamListener openStream(Call call, ConnectionType lane, long electionTimeoutMillis) {
         HelloExchange other = TestTransport.newHelloExchange(TestTransport.settings(1, 1, 2, 1), b);
-        return service.startCall(
+        return service.openFrames(
                 call, other.helloHeaders(TestTransport.id(2), lane, electionTimeoutMillis));
     }
 
-    private static FrameBatch heartbeat(long round) throws IOException {
-        return new FrameBatch.Incoming(
-                Bytes.owned(FrameReaderTest.batch(TestTransport.heartbeat(round))));
+    private static Bytes heartbeat(long round) throws IOException {
+        return Bytes.owned(FrameReaderTest.batch(TestTransport.heartbeat(round)));
     }
 
     @Test
     void replacedStreamDeliversNothing() throws IOException, InterruptedException {
         Call first = new Call();
-        ServerCall.Listener<FrameBatch> older = openStream(first);
+        StreamListener older = openStream(first);
         older.onMessage(heartbeat(1));
         assertThat(b.next().frame()).isEqualTo(TestTransport.heartbeat(1));
-        ServerCall.Listener<FrameBatch> newer = openStream(new Call());
+        StreamListener newer = openStream(new Call());
         assertThat(first.end).isNotNull();
         older.onMessage(heartbeat(2));
         newer.onMessage(heartbeat(3));
@@ -100,12 +104,12 @@ class PeerServiceTest {
         BootGuard guard = TestTransport.boot(b.settings, directory.resolve("b"));
         PeerService guarded = newService(new HelloExchange(b.settings, peers, b, guard));
         Call open = new Call();
-        guarded.startCall(open, helloOfNewBoot(directory.resolve("a")));
+        guarded.openFrames(open, helloOfNewBoot(directory.resolve("a")));
         assertThat(open.sentMessages).isZero();
 
-        Metadata restarted = helloOfNewBoot(directory.resolve("a"));
-        guarded.startCall(new Call(), restarted);
-        guarded.startCall(new Call(), restarted);
+        Headers restarted = helloOfNewBoot(directory.resolve("a"));
+        guarded.openFrames(new Call(), restarted);
+        guarded.openFrames(new Call(), restarted);
 
         assertThat(open.sentMessages).isOne();
         assertThat(open.end).isNull();
@@ -116,31 +120,32 @@ class PeerServiceTest {
             throws IOException {
         BootGuard guard = TestTransport.boot(b.settings, directory.resolve("b"));
         guard.onAcceptedBy(TestTransport.id(1));
-        ServerCall.Listener<FrameBatch> stream =
+        Call call = new Call();
+        StreamListener stream =
                 newService(new HelloExchange(b.settings, peers, b, guard))
-                        .startCall(new Call(), helloOfNewBoot(directory.resolve("a")));
-        FrameBatch entry =
-                new FrameBatch.Incoming(
-                        Bytes.owned(FrameReaderTest.batch(TestTransport.append(1, 1))));
+                        .openFrames(call, helloOfNewBoot(directory.resolve("a")));
+        Bytes entry = Bytes.owned(FrameReaderTest.batch(TestTransport.append(1, 1)));
 
-        stream.onMessage(entry);
+        assertThat(stream.onMessage(entry)).as("reads on").isFalse();
         assertThat(guard.partners()).isEmpty();
         assertThat(b.inbox).isEmpty();
 
         handshakeTasks.remove().run();
         assertThat(guard.partners()).containsOnlyKeys(TestTransport.id(1));
-        stream.onMessage(entry);
+        assertThat(call.resumes).isEqualTo(2);
+        assertThat(stream.onMessage(entry)).as("reads on").isTrue();
         assertThat(b.inbox).hasSize(2);
         assertThat(handshakeTasks).isEmpty();
     }
 
     @Test
     void limitsTheCallsThatWaitForTheHandshakeLoop() {
-        HandshakeOffloader offloader = new HandshakeOffloader(handshakeTasks::add, 1);
+        StreamHandler offloader =
+                new HandshakeOffloader(handshakeTasks::add, 1).offload(service::openFrames);
         Call waiting = new Call();
         Call excess = new Call();
-        offloader.interceptCall(waiting, new Metadata(), service);
-        offloader.interceptCall(excess, new Metadata(), service);
+        offloader.onOpened(waiting, new Headers());
+        offloader.onOpened(excess, new Headers());
         assertThat(waiting.end).isNull();
         assertThat(excess.end).extracting(Status::getCode).isEqualTo(Status.Code.UNAVAILABLE);
 
@@ -148,11 +153,65 @@ class PeerServiceTest {
         assertThat(waiting.end)
                 .extracting(Status::getCode)
                 .isEqualTo(Status.Code.FAILED_PRECONDITION);
-        offloader.interceptCall(new Call(), new Metadata(), service);
+        offloader.onOpened(new Call(), new Headers());
         assertThat(handshakeTasks).hasSize(1);
     }
 
-    private Metadata helloOfNewBoot(Path directory) throws IOException {
+    @Test
+    void messageThatOvertakesItsHandlerWaitsForIt() throws IOException {
+        Call call = new Call();
+        Headers hello =
+                TestTransport.newHelloExchange(TestTransport.settings(1, 1, 2, 1), b)
+                        .helloHeaders(TestTransport.id(2), ConnectionType.CONTROL, 1000);
+        StreamListener stream =
+                new HandshakeOffloader(handshakeTasks::add, 1)
+                        .offload(service::openFrames)
+                        .onOpened(call, hello);
+        assertThat(stream.onMessage(heartbeat(1))).isFalse();
+        handshakeTasks.remove().run();
+        handshakeTasks.remove().run();
+        assertThat(b.inbox).hasSize(1);
+        assertThat(call.resumes).isEqualTo(2);
+    }
+
+    /** Behind a proxy, a connection may carry only RPCs. */
+    @Test
+    void trustsAConnectionOnlyAfterItsHello() {
+        StreamHandler ask = Objects.requireNonNull(service.handlers().get(PeerProtocol.ASK));
+        Call stranger = new Call();
+        Call member = new Call();
+        ask.onOpened(stranger, new Headers());
+        ask.onOpened(
+                member,
+                TestTransport.newHelloExchange(TestTransport.settings(1, 1, 2, 1), b)
+                        .helloHeaders(TestTransport.id(2), ConnectionType.CONTROL, 1000));
+        handshakeTasks.forEach(Runnable::run);
+        assertThat(stranger.onRaftLoop).as("trusted").isNull();
+        assertThat(member.onRaftLoop).isFalse();
+
+        for (ConnectionType type : ConnectionType.values()) {
+            Call frames = new Call();
+            openStream(frames, type);
+            assertThat(frames.onRaftLoop).isEqualTo(type != ConnectionType.SNAPSHOT);
+        }
+    }
+
+    @Test
+    void unaryMethodTakesExactlyOneRequest() {
+        for (int requests = 0; requests <= 2; requests++) {
+            Call call = new Call();
+            StreamListener listener = UnaryRequest.read(call, call::respond);
+            for (int i = 0; i < requests; i++) {
+                listener.onMessage(Bytes.EMPTY);
+            }
+            listener.onHalfClosed();
+            assertThat(call.end)
+                    .extracting(Status::getCode)
+                    .isEqualTo(requests == 1 ? Status.Code.OK : Status.Code.INTERNAL);
+        }
+    }
+
+    private Headers helloOfNewBoot(Path directory) throws IOException {
         TransportSettings a = TestTransport.settings(1, 1, 2, 1);
         PeerDirectory known = new PeerDirectory(a, TestTransport.WARNINGS, System::nanoTime);
         return new HelloExchange(a, known, b, TestTransport.boot(a, directory))
@@ -166,19 +225,18 @@ class PeerServiceTest {
         long hello = counters.lastHelloNanos;
         assertThat(counters.activeIn).hasValue(2);
         assertThat(hello).isNotZero();
-        ServerCall.Listener<FrameBatch> chunks = openStream(new Call(), ConnectionType.SNAPSHOT);
+        StreamListener chunks = openStream(new Call(), ConnectionType.SNAPSHOT);
         assertThat(counters.lastHelloNanos).isEqualTo(hello);
         assertThat(counters.activeIn).hasValue(2);
-        chunks.onCancel();
+        chunks.onClosed(Status.CANCELLED, new Headers());
         assertThat(counters.activeIn).hasValue(2);
     }
 
     @Test
     void electionTimeoutComesFromCurrentControlStream() throws IOException {
-        ServerCall.Listener<FrameBatch> older = openStream(new Call());
-        ServerCall.Listener<FrameBatch> newer = openStream(new Call(), ConnectionType.CONTROL, 500);
-        ServerCall.Listener<FrameBatch> appends =
-                openStream(new Call(), ConnectionType.APPEND, 700);
+        StreamListener older = openStream(new Call());
+        StreamListener newer = openStream(new Call(), ConnectionType.CONTROL, 500);
+        StreamListener appends = openStream(new Call(), ConnectionType.APPEND, 700);
         older.onMessage(heartbeat(1));
         appends.onMessage(heartbeat(2));
         assertThat(counters.electionTimeoutMillis).isEqualTo(Long.MAX_VALUE);
@@ -188,9 +246,8 @@ class PeerServiceTest {
         assertThat(counters.electionTimeoutMillis).isEqualTo(500);
     }
 
-    private static FrameBatch batch(Message message) throws IOException {
-        return new FrameBatch.Incoming(
-                Bytes.owned(FrameReaderTest.batch(new Frame(1, message, List.of()))));
+    private static Bytes batch(Message message) throws IOException {
+        return Bytes.owned(FrameReaderTest.batch(new Frame(1, message, List.of())));
     }
 
     /** A certificate proves that the CA knows its holder, not that the holder is a member. */
@@ -206,8 +263,8 @@ class PeerServiceTest {
         later.updateMembers(configuration(1, 2), 9, configuration(1, 2));
         HelloExchange strangerHellos =
                 new HelloExchange(TestTransport.settings(1, 1, 2, 1), later, b, null);
-        ServerCall.Listener<FrameBatch> stranger =
-                service.startCall(
+        StreamListener stranger =
+                service.openFrames(
                         new Call(),
                         strangerHellos.helloHeaders(
                                 TestTransport.id(2), ConnectionType.CONTROL, 150));
@@ -255,40 +312,56 @@ class PeerServiceTest {
 
     @Test
     void closedServiceDeliversNothing() throws IOException {
-        ServerCall.Listener<FrameBatch> stream = openStream(new Call());
+        StreamListener stream = openStream(new Call());
         service.close();
         stream.onMessage(heartbeat(1));
         assertThat(b.inbox).isEmpty();
     }
 
-    private static final class Call extends ServerCall<FrameBatch, FrameBatch> {
+    private static final class Call implements InboundStream {
         private @Nullable Status end;
         private int sentMessages;
+        private int resumes;
+
+        /** Null until the connection is trusted. */
+        private @Nullable Boolean onRaftLoop;
 
         @Override
-        public void request(int messages) {}
+        public void trust(boolean move) {
+            onRaftLoop = move;
+        }
 
         @Override
-        public void sendHeaders(Metadata headers) {}
+        public @Nullable X509Certificate callerCertificate() {
+            return null;
+        }
 
         @Override
-        public void sendMessage(FrameBatch message) {
+        public @Nullable SocketAddress callerAddress() {
+            return null;
+        }
+
+        @Override
+        public @Nullable ChunkCounter chunks() {
+            return null;
+        }
+
+        @Override
+        public void accept() {}
+
+        @Override
+        public void resume() {
+            resumes++;
+        }
+
+        @Override
+        public void send(StreamMessage message) {
             sentMessages++;
         }
 
         @Override
-        public void close(Status status, Metadata trailers) {
+        public void close(Status status, Headers trailers) {
             end = status;
-        }
-
-        @Override
-        public boolean isCancelled() {
-            return end != null;
-        }
-
-        @Override
-        public MethodDescriptor<FrameBatch, FrameBatch> getMethodDescriptor() {
-            return PeerProtocol.FRAMES;
         }
     }
 }

@@ -2,7 +2,6 @@ package io.jangada.transport.internal.handshake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Metadata;
 import io.jangada.node.boot.Boot;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.boot.LogPosition;
@@ -14,6 +13,7 @@ import io.jangada.node.storage.Identity;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.TestTransport;
+import io.jangada.transport.internal.codec.Headers;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,7 +46,7 @@ class FoundingExchangeTest {
                 line -> !Thread.currentThread().equals(test) || errors.add(line.getMessage()));
         disk = FileDisk.open(directory);
         start();
-        exchange.onRefused(PEER, HandshakeErrors.otherIncarnation(SELF, 8, 9), new Metadata());
+        exchange.onRefused(PEER, HandshakeErrors.otherIncarnation(SELF, 8, 9), new Headers());
         assertThat(errors.removeFirst()).contains("member 2 has lost its data");
         start();
     }

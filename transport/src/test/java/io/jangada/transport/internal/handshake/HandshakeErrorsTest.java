@@ -2,11 +2,12 @@ package io.jangada.transport.internal.handshake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Metadata;
 import io.jangada.node.PeerHandshake;
 import io.jangada.node.internal.advice.ServerWording;
+import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
 import io.jangada.transport.TestTransport;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerProtocol;
 import io.jangada.transport.internal.wire.Hello;
 
@@ -38,8 +39,8 @@ class HandshakeErrorsTest {
     }
 
     private String refusal(Hello.Builder hello) {
-        Metadata headers = new Metadata();
-        headers.put(HelloExchange.HELLO_HEADER, hello.build().toByteArray());
+        Headers headers = new Headers();
+        headers.put(HelloExchange.HELLO_HEADER, Bytes.owned(hello.build().toByteArray()));
         return ((HelloExchange.Refused) helloExchange.verify(headers, null)).description();
     }
 

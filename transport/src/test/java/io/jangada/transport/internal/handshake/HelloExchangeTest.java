@@ -2,11 +2,12 @@ package io.jangada.transport.internal.handshake;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Metadata;
 import io.jangada.node.VersionSupport;
+import io.jangada.raft.Bytes;
 import io.jangada.testing.Fuzz;
 import io.jangada.transport.TestTransport;
 import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.wire.Hello;
 
 import org.junit.jupiter.api.Tag;
@@ -29,8 +30,8 @@ class HelloExchangeTest {
     }
 
     private HelloExchange.Verdict verify(byte[] bytes) {
-        Metadata headers = new Metadata();
-        headers.put(HelloExchange.HELLO_HEADER, bytes);
+        Headers headers = new Headers();
+        headers.put(HelloExchange.HELLO_HEADER, Bytes.owned(bytes));
         return helloExchange.verify(headers, null);
     }
 
@@ -100,7 +101,7 @@ class HelloExchangeTest {
 
     @Test
     void refusesMissingAndUnparsableHello() {
-        assertThat(helloExchange.verify(new Metadata(), null))
+        assertThat(helloExchange.verify(new Headers(), null))
                 .isEqualTo(new HelloExchange.Refused("the call has no hello header"));
         assertThat(verify(new byte[] {-1, -1, -1}))
                 .isEqualTo(new HelloExchange.Refused("the hello header cannot be parsed"));

@@ -6,12 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 
-import io.grpc.Metadata;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.advice.ServerWording;
+import io.jangada.raft.Bytes;
 import io.jangada.testing.FreePorts;
 import io.jangada.transport.TestTransport;
 import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.wire.Hello;
 
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /** The cluster versions in the handshake between member 1, the caller, and member 2. */
@@ -55,8 +57,10 @@ class HelloVersionsTest {
     }
 
     private Hello.Builder hello() throws InvalidProtocolBufferException {
-        Metadata headers = callerHellos.helloHeaders(id(2), ConnectionType.CONTROL, 0);
-        return Hello.parseFrom(headers.get(HelloExchange.HELLO_HEADER)).toBuilder();
+        Headers headers = callerHellos.helloHeaders(id(2), ConnectionType.CONTROL, 0);
+        return Hello.parseFrom(
+                Objects.requireNonNull(headers.get(HelloExchange.HELLO_HEADER)).toArray())
+                .toBuilder();
     }
 
     private Hello.Builder helloOfRelease040() throws InvalidProtocolBufferException {
@@ -68,8 +72,8 @@ class HelloVersionsTest {
     }
 
     private HelloExchange.Verdict verify(Hello.Builder hello) {
-        Metadata headers = new Metadata();
-        headers.put(HelloExchange.HELLO_HEADER, hello.build().toByteArray());
+        Headers headers = new Headers();
+        headers.put(HelloExchange.HELLO_HEADER, Bytes.owned(hello.build().toByteArray()));
         return calleeHellos.verify(headers, null);
     }
 

@@ -2,7 +2,6 @@ package io.jangada.transport.internal.mux;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.testing.Await;
 import io.jangada.transport.TestTransport;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -140,11 +140,13 @@ final class LinkEndTest {
     @Test
     void hostWithThousandsOfGroupsToleratesALongerSilence() throws IOException {
         InboundLinks links = new InboundLinks(context, new OutboundLinks(context));
-        ServerServiceDefinition service = ServerServiceDefinition.builder("peer").build();
+
         for (int group = 1; group < 4 * LinkContext.GROUPS_PER_TIMEOUT; group++) {
-            new VirtualServer(links, group, service).start();
+            links.register(new GroupService(links, group, Map.of()));
         }
-        new VirtualServer(links, 0, service).start().shutdown();
+        GroupService closed = new GroupService(links, 0, Map.of());
+        links.register(closed);
+        closed.close();
 
         context.queueOnLoop(() -> {
             link.setSilenceTimeout(Duration.ofSeconds(1));

@@ -8,6 +8,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.raft.Malformed;
 import io.jangada.transport.internal.codec.ConnectionType;
+import io.jangada.transport.internal.codec.Headers;
 
 import org.junit.jupiter.api.Test;
 
@@ -26,9 +27,7 @@ final class LinkFormatTest {
 
     @Test
     void keepsTheBytesOfAClose() throws Exception {
-        var key = Metadata.Key.of("jangada-x", Metadata.ASCII_STRING_MARSHALLER);
-        Metadata trailers = new Metadata();
-        trailers.put(key, "y");
+        Headers trailers = new Headers().put("jangada-x", "y");
         Packet close = CallHeader.close(7, Status.ABORTED.withDescription("no"), trailers);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ((Drainable) PacketBatch.Marshaller.INSTANCE.stream(new PacketBatch(List.of(close), null)))
@@ -41,7 +40,7 @@ final class LinkFormatTest {
 
         CallHeader header = CallHeader.decode(parse(hex).packets().getFirst());
         assertThat(header.status().asException()).hasMessage("ABORTED: no");
-        assertThat(header.metadata().get(key)).isEqualTo("y");
+        assertThat(header.headers().text("jangada-x")).isEqualTo("y");
     }
 
     @Test

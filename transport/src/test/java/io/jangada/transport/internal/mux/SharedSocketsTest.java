@@ -3,11 +3,6 @@ package io.jangada.transport.internal.mux;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.jangada.node.Frame;
 import io.jangada.node.boot.BootGuard;
@@ -27,11 +22,18 @@ import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TestTransport;
 import io.jangada.transport.TransportSettings;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.codec.StreamMessage;
 import io.jangada.transport.internal.handshake.FoundingExchange;
 import io.jangada.transport.internal.mux.TestHost.Replica;
+import io.jangada.transport.internal.socket.InboundStream;
+import io.jangada.transport.internal.socket.OutboundStream;
 import io.jangada.transport.internal.socket.SeedCalls;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.transport.internal.socket.StreamHandler;
+import io.jangada.transport.internal.socket.StreamListener;
+import io.jangada.transport.internal.socket.UnaryCall;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -45,6 +47,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -251,81 +254,79 @@ final class SharedSocketsTest {
         Duration timeout = Duration.ofMillis(100);
         TestHost a = new TestHost(freeAddress(), "ledger", null, timeout);
         hosts.add(a.start());
-        CompletableFuture<ServerCall<Bytes, Bytes>> served = new CompletableFuture<>();
-        serve(a, served, new ServerCall.Listener<>() {});
+        CompletableFuture<InboundStream> served = new CompletableFuture<>();
+        serve(a, served, StreamListener.NONE);
         CompletableFuture<Status> closed = new CompletableFuture<>();
-        call(a, a.address, closed).halfClose();
+        call(a, a.address, closed);
         while (CompletableFuture.anyOf(served, closed).join() instanceof Status
                 && !served.isDone()) {
             closed = new CompletableFuture<>(); // A cold JVM has exceeded the connect timeout.
-            call(a, a.address, closed).halfClose();
+            call(a, a.address, closed);
         }
         a.onLoop(() -> Await.within(timeout.multipliedBy(3), () -> false));
         assertThat(Await.within(timeout.multipliedBy(3), closed::isDone)).isFalse();
     }
 
     private static void serve(
-            TestHost host,
-            CompletableFuture<ServerCall<Bytes, Bytes>> served,
-            ServerCall.Listener<Bytes> listener)
+            TestHost host, CompletableFuture<InboundStream> served, StreamListener listener)
             throws IOException {
-        ServerServiceDefinition service =
-                ServerServiceDefinition.builder(PeerProtocol.SERVICE)
-                        .addMethod(
-                                PeerProtocol.ASK,
-                                (call, headers) -> {
-                                    served.complete(call);
-                                    return listener;
-                                })
-                        .build();
-        host.sockets.forGroup(1).newServer(host.settings(1, host.address), service).start();
+        StreamHandler handler =
+                (stream, _) -> {
+                    served.complete(stream);
+                    return listener;
+                };
+        host.sockets
+                .forGroup(1)
+                .listen(
+                        host.settings(1, host.address),
+                        Map.of(PeerProtocol.ASK, handler, PeerProtocol.FRAMES, handler));
     }
 
-    private static ClientCall<Bytes, Bytes> call(
-            TestHost from, Address to, CompletableFuture<Status> closed) {
-        ClientCall<Bytes, Bytes> call =
-                from.sockets
-                        .forGroup(1)
-                        .newSeedChannel(to, null, Await.TIMEOUT)
-                        .newCall(PeerProtocol.ASK, CallOptions.DEFAULT);
-        call.start(
-                new ClientCall.Listener<>() {
-                    @Override
-                    public void onClose(Status status, Metadata trailers) {
-                        closed.complete(status);
-                    }
-                },
-                new Metadata());
-        return call;
+    private static void call(TestHost from, Address to, CompletableFuture<Status> closed) {
+        from.sockets
+                .forGroup(1)
+                .connectToSeed(to, null, Await.TIMEOUT)
+                .call(
+                        PeerProtocol.ASK,
+                        new Headers(),
+                        Bytes.EMPTY,
+                        Long.MAX_VALUE,
+                        new UnaryCall((_, status) -> closed.complete(status)));
     }
 
     @Test
-    void unrequestedMessagesWaitInOrderWithinTheBudget() throws IOException {
+    void messagesOfAPausedStreamWaitInOrderWithinTheBudget() throws IOException {
         TestHost a = host();
         TestHost b = host();
         List<String> received = new CopyOnWriteArrayList<>();
-        CompletableFuture<ServerCall<Bytes, Bytes>> served = new CompletableFuture<>();
+        CompletableFuture<InboundStream> served = new CompletableFuture<>();
         serve(
                 b,
                 served,
-                new ServerCall.Listener<>() {
+                new StreamListener() {
                     @Override
-                    public void onMessage(Bytes message) {
+                    public boolean onMessage(Bytes message) {
                         received.add(message.text());
+                        return received.size() < 2;
                     }
                 });
-        CompletableFuture<Status> closed = new CompletableFuture<>();
-        ClientCall<Bytes, Bytes> call = call(a, b.address, closed);
-        List.of("1", "2", "3").forEach(text -> call.sendMessage(Bytes.utf8(text)));
+        TestOpener caller = new TestOpener(new Headers());
+        OutboundStream stream =
+                a.sockets.forGroup(1).connectToSeed(b.address, null, Await.TIMEOUT).open(caller);
+        served.join();
+        a.onLoop(() ->
+                List.of("1", "2", "3")
+                        .forEach(text -> stream.send(new StreamMessage.Encoded(Bytes.utf8(text)))));
         assertSeedCallFails(a, b.address, "does not run");
-        b.onLoop(() -> served.join().request(2));
+        b.onLoop(() -> served.join().resume());
         assertThat(received).containsExactly("1", "2");
 
         for (int mebibytes = 0; mebibytes < 8; mebibytes++) {
-            call.sendMessage(Bytes.owned(new byte[1 << 20]));
+            a.onLoop(() -> stream.send(new StreamMessage.Encoded(Bytes.owned(new byte[1 << 20]))));
             assertSeedCallFails(a, b.address, "does not run");
         }
-        assertThat(closed.getNow(Status.OK).getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+        assertThat(caller.status.getNow(Status.OK).getCode())
+                .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
         assertThat(b.sockets.queuedBytes()).isZero();
     }
 
@@ -455,10 +456,10 @@ final class SharedSocketsTest {
     }
 
     @Test
-    void channelAwaitsAShutdownThatIsStillQueued() throws Exception {
+    void connectionAwaitsACloseThatIsStillQueued() throws Exception {
         TestHost a = host();
-        var channel = a.sockets.forGroup(1).newSeedChannel(a.address, null, Await.TIMEOUT);
-        var _ = a.sockets.raftLoop().schedule(channel::shutdownNow, 50, TimeUnit.MILLISECONDS);
-        assertThat(channel.awaitTermination(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        var connection = a.sockets.forGroup(1).connectToSeed(a.address, null, Await.TIMEOUT);
+        var _ = a.sockets.raftLoop().schedule(connection::close, 50, TimeUnit.MILLISECONDS);
+        assertThat(connection.awaitClosed(Await.TIMEOUT.toNanos())).isTrue();
     }
 }

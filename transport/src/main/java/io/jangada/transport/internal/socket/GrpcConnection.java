@@ -1,0 +1,109 @@
+package io.jangada.transport.internal.socket;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.jangada.raft.Bytes;
+import io.jangada.transport.internal.codec.Headers;
+import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.codec.StreamMessage;
+
+import java.util.concurrent.TimeUnit;
+
+/** A connection on a channel of grpc-java. */
+record GrpcConnection(ManagedChannel channel, int responseBytesMax) implements PeerConnection {
+    @Override
+    public OutboundStream open(StreamOpener opener) {
+        CallOptions options =
+                CallOptions.DEFAULT.withMaxInboundMessageSize(PeerProtocol.BATCH_HEADER_BYTES);
+        return start(PeerProtocol.FRAMES, options, opener.buildHello(), opener);
+    }
+
+    @Override
+    public void call(
+            String method,
+            Headers headers,
+            Bytes request,
+            long timeoutNanos,
+            StreamListener listener) {
+        CallOptions options =
+                CallOptions.DEFAULT
+                        .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
+                        .withMaxInboundMessageSize(responseBytesMax);
+        Call started = start(method, options, headers, listener);
+        started.send(new StreamMessage.Encoded(request));
+        started.call.halfClose();
+    }
+
+    private Call start(
+            String method, CallOptions options, Headers headers, StreamListener listener) {
+        Call started = new Call(channel.newCall(GrpcFormat.method(method), options), listener);
+        started.call.start(started, GrpcFormat.toMetadata(headers));
+        started.call.request(Integer.MAX_VALUE);
+        return started;
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+    }
+
+    @Override
+    public boolean awaitClosed(long timeoutNanos) throws InterruptedException {
+        return channel.awaitTermination(timeoutNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private static final class Call extends ClientCall.Listener<StreamMessage>
+            implements OutboundStream {
+        private final ClientCall<StreamMessage, StreamMessage> call;
+        private final StreamListener listener;
+        private boolean cancelled;
+
+        Call(ClientCall<StreamMessage, StreamMessage> call, StreamListener listener) {
+            this.call = call;
+            this.listener = listener;
+        }
+
+        @Override
+        public boolean isReady() {
+            return !cancelled && call.isReady();
+        }
+
+        @Override
+        public void send(StreamMessage message) {
+            call.sendMessage(message);
+        }
+
+        @Override
+        public void cancel(String reason) {
+            cancelled = true;
+            call.cancel(reason, null);
+        }
+
+        @Override
+        public void onHeaders(Metadata headers) {
+            if (listener instanceof StreamOpener opener) {
+                opener.onAccepted();
+            }
+        }
+
+        @Override
+        public void onReady() {
+            if (listener instanceof StreamOpener opener) {
+                opener.onReady();
+            }
+        }
+
+        @Override
+        public void onMessage(StreamMessage message) {
+            listener.onMessage(((StreamMessage.Encoded) message).bytes());
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            listener.onClosed(status, GrpcFormat.toHeaders(trailers));
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.jangada.transport.internal.socket;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.jangada.raft.Bytes;
+import io.jangada.transport.internal.codec.BytesMarshaller;
+import io.jangada.transport.internal.codec.DrainableMessage;
+import io.jangada.transport.internal.codec.Headers;
+import io.jangada.transport.internal.codec.PeerProtocol;
+import io.jangada.transport.internal.codec.StreamMessage;
+
+import java.io.InputStream;
+import java.util.Objects;
+
+/** Converts the methods, messages and headers of peers to those of grpc-java. */
+public final class GrpcFormat {
+    private GrpcFormat() {}
+
+    /** A received message is {@link StreamMessage.Encoded}. */
+    public static MethodDescriptor<StreamMessage, StreamMessage> method(String name) {
+        return MethodDescriptor.newBuilder(Marshaller.INSTANCE, Marshaller.INSTANCE)
+                .setType(
+                        name.equals(PeerProtocol.FRAMES)
+                                ? MethodDescriptor.MethodType.BIDI_STREAMING
+                                : MethodDescriptor.MethodType.SERVER_STREAMING)
+                .setFullMethodName(name)
+                .build();
+    }
+
+    public static Metadata toMetadata(Headers headers) {
+        Metadata metadata = new Metadata();
+        headers.forEach((name, value) -> {
+            if (Headers.isBinary(name)) {
+                metadata.put(binaryKey(name), value.toArray());
+            } else {
+                metadata.put(textKey(name), value.text());
+            }
+        });
+        return metadata;
+    }
+
+    static Headers toHeaders(Metadata metadata) {
+        Headers headers = new Headers();
+        for (String name : metadata.keys()) {
+            if (Headers.isPeerHeader(name)) {
+                headers.put(
+                        name,
+                        Headers.isBinary(name)
+                                ? Bytes.owned(Objects.requireNonNull(metadata.get(binaryKey(name))))
+                                : Bytes.utf8(Objects.requireNonNull(metadata.get(textKey(name)))));
+            }
+        }
+        return headers;
+    }
+
+    private static Metadata.Key<byte[]> binaryKey(String name) {
+        return Metadata.Key.of(name, Metadata.BINARY_BYTE_MARSHALLER);
+    }
+
+    private static Metadata.Key<String> textKey(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    }
+
+    private enum Marshaller implements MethodDescriptor.Marshaller<StreamMessage> {
+        INSTANCE;
+
+        @Override
+        public InputStream stream(StreamMessage message) {
+            return new DrainableMessage(message);
+        }
+
+        @Override
+        public StreamMessage parse(InputStream stream) {
+            return new StreamMessage.Encoded(BytesMarshaller.INSTANCE.parse(stream));
+        }
+    }
+}
