@@ -28,9 +28,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -66,8 +64,8 @@ public final class GrpcTransport implements Transport {
     private final TransportHost host;
     private final TransportSockets sockets;
     private final TransportLoops loops;
-    // Written once by start, read by every sender.
-    private volatile Map<ConnectionType, ConnectionGroup> groups = Map.of();
+    // In the order of the connection types. Written once by start, read by every sender.
+    private volatile List<ConnectionGroup> groups = List.of();
     private @Nullable PeerService service;
     private volatile Answerer requestHandler = (member, bytes, callback) -> callback.accept(null);
     private volatile ObjLongConsumer<ServerId> roundTripListener = (member, value) -> {};
@@ -166,10 +164,8 @@ public final class GrpcTransport implements Transport {
                         (from, request, callback) -> requestHandler.answer(from, request, callback),
                         loops::queueOnHandshakeLoop);
         server = listen(inbound);
-        EnumMap<ConnectionType, ConnectionGroup> all = new EnumMap<>(ConnectionType.class);
-        for (ConnectionType type : ConnectionType.values()) {
-            all.put(type, newGroup(type, receiver));
-        }
+        List<ConnectionGroup> all =
+                Stream.of(ConnectionType.values()).map(type -> newGroup(type, receiver)).toList();
         synchronized (connectionsLock) {
             service = inbound;
             groups = all;
@@ -217,7 +213,7 @@ public final class GrpcTransport implements Transport {
     }
 
     private Stream<OutboundConnection> connections(ServerId peer) {
-        return groups.values().stream().map(group -> group.get(peer)).filter(Objects::nonNull);
+        return groups.stream().map(group -> group.get(peer)).filter(Objects::nonNull);
     }
 
     private PeerCounters counters(ServerId peer) {
@@ -266,7 +262,7 @@ public final class GrpcTransport implements Transport {
                 return;
             }
             SortedMap<ServerId, List<Address>> all = peers.all();
-            groups.values().forEach(group -> group.updatePeers(all));
+            groups.forEach(group -> group.updatePeers(all));
             if (service != null) {
                 service.endOutdatedStreams();
             }
@@ -288,12 +284,13 @@ public final class GrpcTransport implements Transport {
     @Override
     public boolean send(ServerId to, Frame frame) {
         ConnectionType type = ConnectionType.of(frame.message());
-        OutboundConnection connection = connection(type, to);
-        if (type == ConnectionType.SNAPSHOT && connection != null && connection.isRefused()) {
+        OutboundConnection chunks = type == ConnectionType.SNAPSHOT ? connection(type, to) : null;
+        if (chunks != null && chunks.isRefused()) {
             // A peer that does not know the snapshot connection expects chunks with the appends.
-            connection = connection(ConnectionType.APPEND, to);
+            type = ConnectionType.APPEND;
         }
-        return connection != null && connection.send(frame);
+        ConnectionGroup group = group(type);
+        return group != null && group.send(to, frame);
     }
 
     /**
@@ -347,11 +344,20 @@ public final class GrpcTransport implements Transport {
 
     @Override
     public void flush() {
-        groups.values().forEach(ConnectionGroup::flush);
+        List<ConnectionGroup> all = groups;
+        for (int i = 0; i < all.size(); i++) {
+            all.get(i).flush();
+        }
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The list is built from the same enum.
+    private @Nullable ConnectionGroup group(ConnectionType type) {
+        List<ConnectionGroup> all = groups;
+        return all.isEmpty() ? null : all.get(type.ordinal());
     }
 
     private @Nullable OutboundConnection connection(ConnectionType type, ServerId to) {
-        ConnectionGroup group = groups.get(type);
+        ConnectionGroup group = group(type);
         return group == null ? null : group.get(to);
     }
 
@@ -388,7 +394,7 @@ public final class GrpcTransport implements Transport {
                 service.close();
             }
         }
-        groups.values().forEach(ConnectionGroup::close);
+        groups.forEach(ConnectionGroup::close);
         // The handshake loop closes the channels, for which their own loops must still run.
         boolean closedInTime =
                 groups.isEmpty()
@@ -421,7 +427,7 @@ public final class GrpcTransport implements Transport {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_TIMEOUT_SECONDS);
         try {
             boolean ended = server == null || server.awaitClosed(deadlineNanos - System.nanoTime());
-            for (ConnectionGroup group : groups.values()) {
+            for (ConnectionGroup group : groups) {
                 ended &= group.awaitClosed(deadlineNanos);
             }
             return ended;

@@ -59,17 +59,16 @@ final class PeerClientStream extends PeerStream implements OutboundStream {
         handler.openStream(this);
         startReading();
         writeHeaders(headers, false);
-        if (request == null) {
-            flush();
-        } else {
-            writeMessage(
-                    new StreamMessage.Encoded(request), /* endOfStream= */ true, /* flush= */ true);
+        if (request != null) {
+            writeMessage(new StreamMessage.Encoded(request), /* flush= */ false);
+            halfClose();
         }
+        flush();
     }
 
     @Override
     public void send(StreamMessage message) {
-        writeMessage(message, /* endOfStream= */ false, /* flush= */ true);
+        writeMessage(message, /* flush= */ true);
     }
 
     @Override

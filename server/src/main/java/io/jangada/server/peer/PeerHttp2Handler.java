@@ -3,16 +3,17 @@ package io.jangada.server.peer;
 import io.grpc.Status;
 import io.jangada.frontend.http.Http2Codec;
 import io.jangada.transport.PeerSockets;
+import io.jangada.transport.internal.codec.StreamMessage;
 import io.jangada.transport.internal.socket.ChunkCounter;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -225,17 +226,34 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
         return Objects.requireNonNull(context);
     }
 
-    final ByteBufAllocator allocator() {
-        return socket.alloc();
-    }
-
     ChannelFuture writeHeaders(int id, Http2Headers headers, boolean endOfStream) {
         return encoder()
                 .writeHeaders(context(), id, headers, 0, endOfStream, context().newPromise());
     }
 
-    ChannelFuture writeData(int id, ByteBuf data, boolean endOfStream) {
-        return encoder().writeData(context(), id, data, 0, endOfStream, context().newPromise());
+    ChannelFuture writeMessage(int id, StreamMessage message) {
+        ChannelPromise written = context().newPromise();
+        Http2Stream stream = connection().stream(id);
+        if (stream == null) {
+            return written.setFailure(new ClosedChannelException());
+        }
+        encoder()
+                .flowController()
+                .addFlowControlled(
+                        stream, new OutgoingMessage(message, encoder().frameWriter(), id, written));
+        return written;
+    }
+
+    final void halfClose(int id) {
+        var _ =
+                encoder()
+                        .writeData(
+                                context(),
+                                id,
+                                Unpooled.EMPTY_BUFFER,
+                                0,
+                                true,
+                                context().newPromise());
     }
 
     final void flush() {

@@ -4,9 +4,9 @@ import io.grpc.Status;
 import io.jangada.frontend.http.Http2Codec;
 import io.jangada.transport.PeerSockets;
 import io.jangada.transport.internal.codec.Headers;
+import io.jangada.transport.internal.codec.StreamMessage;
 import io.jangada.transport.internal.socket.GrpcSockets;
 import io.jangada.transport.internal.socket.StreamHandler;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -119,9 +119,9 @@ final class PeerServerHandler extends PeerHttp2Handler {
     }
 
     @Override
-    ChannelFuture writeData(int id, ByteBuf data, boolean endOfStream) {
+    ChannelFuture writeMessage(int id, StreamMessage message) {
         pings = 0;
-        return super.writeData(id, data, endOfStream);
+        return super.writeMessage(id, message);
     }
 
     private void advanceWindow() {

@@ -79,7 +79,7 @@ final class PeerServerStream extends PeerStream implements InboundStream {
 
     @Override
     public void send(StreamMessage message) {
-        executor.execute(() -> writeMessage(message, /* endOfStream= */ false, /* flush= */ true));
+        executor.execute(() -> writeMessage(message, /* flush= */ true));
     }
 
     /** The response leaves in one write, together with its headers and trailers. */
@@ -87,10 +87,8 @@ final class PeerServerStream extends PeerStream implements InboundStream {
     public void respond(Bytes response) {
         executor.execute(() -> {
             writeResponseHeaders();
-            writeMessage(
-                    new StreamMessage.Encoded(response),
-                    /* endOfStream= */ false,
-                    /* flush= */ false);
+            writeMessage(new StreamMessage.Encoded(response), /* flush= */ false);
+
             end(Status.OK, new Headers());
         });
     }

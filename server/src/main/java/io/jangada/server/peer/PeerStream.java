@@ -22,7 +22,7 @@ abstract sealed class PeerStream permits PeerClientStream, PeerServerStream {
     private static final int UNSENT_BYTES_MAX = 32 << 10;
 
     final ConnectionExecutor executor;
-    private final PeerMessageCodec codec;
+    private final PeerMessageReader reader;
 
     /** The messages of a paused stream. The flow control window bounds them. */
     private final Queue<byte[]> undelivered = new ArrayDeque<>();
@@ -40,7 +40,7 @@ abstract sealed class PeerStream permits PeerClientStream, PeerServerStream {
 
     PeerStream(ConnectionExecutor executor, int messageBytesMax) {
         this.executor = executor;
-        this.codec = new PeerMessageCodec(messageBytesMax);
+        this.reader = new PeerMessageReader(messageBytesMax);
     }
 
     abstract void onHeaders(Http2Headers headers, boolean endOfStream);
@@ -96,7 +96,7 @@ abstract sealed class PeerStream permits PeerClientStream, PeerServerStream {
         unconsumedBytes += data.readableBytes();
         try {
             while (!ended && data.isReadable()) {
-                byte[] message = codec.read(data, trusted);
+                byte[] message = reader.read(data, trusted);
                 if (message != null) {
                     undelivered.add(message);
                 }
@@ -143,7 +143,7 @@ abstract sealed class PeerStream permits PeerClientStream, PeerServerStream {
         }
         if (remoteEnded && !ended) {
             remoteEnded = false;
-            if (codec.isInsideMessage()) {
+            if (reader.isInsideMessage()) {
                 onFailure(Status.INTERNAL.withDescription("the stream ended inside a message"));
             } else {
                 onEndOfMessages();
@@ -170,24 +170,22 @@ abstract sealed class PeerStream permits PeerClientStream, PeerServerStream {
         }
     }
 
-    final void writeMessage(StreamMessage message, boolean endOfStream, boolean flush) {
-        PeerHttp2Handler open = handler;
-        if (open == null || ended) {
+    final void writeMessage(StreamMessage message, boolean flush) {
+        if (handler == null || ended) {
             return;
         }
-        ByteBuf data;
+        ChannelFuture written;
         try {
-            data = PeerMessageCodec.encode(message, open.allocator());
+            written = handler.writeMessage(id, message);
         } catch (RuntimeException | OutOfMemoryError fault) {
             fail(fault);
             return;
         }
-        int bytes = data.readableBytes();
-        ChannelFuture written = open.writeData(id, data, endOfStream);
         if (flush) {
-            open.flush();
+            flush();
         }
         if (!written.isSuccess()) {
+            int bytes = PeerMessageReader.PREFIX_BYTES + message.size();
             unsentBytes += bytes;
             var _ = written.addListener(_ -> onWritten(written, bytes));
         }
@@ -206,6 +204,12 @@ abstract sealed class PeerStream permits PeerClientStream, PeerServerStream {
 
     public final boolean isReady() {
         return handler != null && !ended && unsentBytes < UNSENT_BYTES_MAX;
+    }
+
+    final void halfClose() {
+        if (handler != null && !ended) {
+            handler.halfClose(id);
+        }
     }
 
     final void flush() {

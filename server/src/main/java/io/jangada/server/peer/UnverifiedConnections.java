@@ -46,8 +46,10 @@ final class UnverifiedConnections {
         Connection connection = new Connection(channel);
         channel.pipeline().addFirst(connection);
         return () -> {
-            connection.verified = true;
             release(connection);
+            if (channel.pipeline().context(connection) != null) {
+                channel.pipeline().remove(connection);
+            }
         };
     }
 
@@ -85,7 +87,6 @@ final class UnverifiedConnections {
 
     private final class Connection extends ChannelInboundHandlerAdapter {
         final Channel channel;
-        boolean verified;
 
         // Guarded by the enclosing object.
         long bytes;
@@ -104,14 +105,11 @@ final class UnverifiedConnections {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf read = (ByteBuf) message;
-            if (!verified && read.capacity() > READ_BUFFER_BYTES_MAX) {
+            if (read.capacity() > READ_BUFFER_BYTES_MAX) {
                 read.capacity(read.writerIndex());
             }
-            if (verified
-                    || charge(
-                            this,
-                            read.capacity()
-                                    + (long) PARSED_BYTES_PER_BYTE * read.readableBytes())) {
+            if (charge(
+                    this, read.capacity() + (long) PARSED_BYTES_PER_BYTE * read.readableBytes())) {
                 context.fireChannelRead(read);
             } else {
                 read.release();

@@ -10,7 +10,6 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
 import io.jangada.transport.TransportLimits;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,15 +18,16 @@ import java.util.List;
  * bytes and against its limit before it is used. Payloads share the batch's array.
  */
 public final class FrameReader {
+    private static final Payload.Kind[] KINDS = Payload.Kind.values();
+
     private final TransportLimits limits;
     private final Bytes bytes;
-    private final ByteBuffer in;
+    private int position;
     private int payloadsLeft;
 
     private FrameReader(TransportLimits limits, Bytes bytes) {
         this.limits = limits;
         this.bytes = bytes;
-        this.in = bytes.buffer();
         this.payloadsLeft = limits.batchPayloadsMax();
     }
 
@@ -38,8 +38,8 @@ public final class FrameReader {
             throws Malformed {
         FrameReader reader = new FrameReader(limits, bytes);
         reader.readHeader(from);
-        List<Frame> frames = new ArrayList<>();
-        while (reader.in.hasRemaining()) {
+        List<Frame> frames = new ArrayList<>(1);
+        while (reader.remaining() > 0) {
             if (frames.size() == limits.batchFramesMax()) {
                 throw new Malformed(
                         "the batch has more than " + limits.batchFramesMax() + " frames");
@@ -50,15 +50,15 @@ public final class FrameReader {
     }
 
     private void readHeader(ServerId from) throws Malformed {
-        if (in.remaining() < PeerProtocol.BATCH_HEADER_BYTES) {
+        if (remaining() < PeerProtocol.BATCH_HEADER_BYTES) {
             throw new Malformed(
-                    "the batch has only " + in.remaining() + " bytes, too few for its header");
+                    "the batch has only " + remaining() + " bytes, too few for its header");
         }
-        int version = in.get() & 0xff;
+        int version = (int) readNumber(Byte.BYTES);
         if (version != PeerProtocol.PROTOCOL_VERSION) {
             throw new Malformed("the batch has the unsupported format version " + version);
         }
-        long sender = in.getLong();
+        long sender = readNumber(Long.BYTES);
         if (sender != from.value()) {
             throw new Malformed(
                     "the batch names sender %x, but the stream's hello named %s"
@@ -67,34 +67,32 @@ public final class FrameReader {
     }
 
     private Frame readFrame() throws Malformed {
-        if (in.remaining() < PeerProtocol.FRAME_HEADER_BYTES) {
+        if (remaining() < PeerProtocol.FRAME_HEADER_BYTES) {
             throw new Malformed("a frame header is truncated");
         }
-        int length = in.getInt();
+        int length = (int) readNumber(Integer.BYTES);
         if (length < PeerProtocol.FRAME_HEADER_BYTES - 4
-                || length > in.remaining()
+                || length > remaining()
                 || length > limits.frameBytesMax() - 4) {
             throw new Malformed(
                     "a frame has an invalid length of %s bytes, with %s bytes left in the batch"
-                            .formatted(length, in.remaining()));
+                            .formatted(length, remaining()));
         }
-        int end = in.position() + length;
-        long group = in.getLong();
-        int messageLength = in.getInt();
-        if (messageLength < 0 || messageLength > end - in.position()) {
+        int end = position + length;
+        long group = readNumber(Long.BYTES);
+        int messageLength = (int) readNumber(Integer.BYTES);
+        if (messageLength < 0 || messageLength > end - position) {
             throw new Malformed("a message has an invalid length of " + messageLength + " bytes");
         }
-        int start = in.position();
-        in.position(start + messageLength);
+        Bytes encoded = readBytes(messageLength);
         // Each payload takes at least one byte, which bounds how many a message may declare.
-        int payloadsMax = Math.min(payloadsLeft, end - in.position());
-        Message message =
-                Codec.decodeMessage(bytes.slice(start, start + messageLength), payloadsMax);
+        int payloadsMax = Math.min(payloadsLeft, end - position);
+        Message message = Codec.decodeMessage(encoded, payloadsMax);
         return new Frame(group, message, readPayloads(end, message.sizes()));
     }
 
     private List<Payload> readPayloads(int end, Sizes sizes) throws Malformed {
-        int rest = end - in.position();
+        int rest = end - position;
         if (sizes.total() + (long) sizes.count() * PeerProtocol.PAYLOAD_HEADER_BYTES != rest) {
             throw new Malformed(
                     "a message declares %s payloads of %s bytes, but its frame has %s bytes left"
@@ -106,16 +104,32 @@ public final class FrameReader {
         payloadsLeft -= sizes.count();
         List<Payload> payloads = new ArrayList<>(sizes.count());
         for (int i = 0; i < sizes.count(); i++) {
-            Payload.Kind kind = kind(in.get() & 0xff);
-            int start = in.position();
-            in.position(start + sizes.at(i));
-            payloads.add(new Payload(kind, bytes.slice(start, in.position())));
+            Payload.Kind kind = kind((int) readNumber(Byte.BYTES));
+
+            payloads.add(new Payload(kind, readBytes(sizes.at(i))));
         }
         return payloads;
     }
 
+    private int remaining() {
+        return bytes.size() - position;
+    }
+
+    private long readNumber(int size) {
+        long value = 0;
+        for (int i = 0; i < size; i++) {
+            value = value << Byte.SIZE | Byte.toUnsignedLong(bytes.at(position++));
+        }
+        return value;
+    }
+
+    private Bytes readBytes(int size) {
+        position += size;
+        return bytes.slice(position - size, position);
+    }
+
     private static Payload.Kind kind(int code) throws Malformed {
-        for (Payload.Kind kind : Payload.Kind.values()) {
+        for (Payload.Kind kind : KINDS) {
             if (kind.code() == code) {
                 return kind;
             }

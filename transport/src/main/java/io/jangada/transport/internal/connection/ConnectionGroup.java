@@ -1,5 +1,6 @@
 package io.jangada.transport.internal.connection;
 
+import io.jangada.node.Frame;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
 
@@ -19,6 +20,11 @@ import java.util.function.Function;
 public final class ConnectionGroup {
     private final Function<ServerId, OutboundConnection> factory;
     private final Executor loop;
+    private final Runnable drain = this::drain;
+
+    /** Whether a frame was queued since the last flush. Most turns of the driver queue none. */
+    private volatile boolean unflushed;
+
     // Replaced under the lock of the transport, read by every sender.
     private volatile SortedMap<ServerId, OutboundConnection> connections = new TreeMap<>();
 
@@ -55,15 +61,29 @@ public final class ConnectionGroup {
         });
     }
 
+    /** Queues a frame, and returns false if it was dropped. */
+    public boolean send(ServerId peer, Frame frame) {
+        OutboundConnection connection = connections.get(peer);
+        if (connection == null || !connection.send(frame)) {
+            return false;
+        }
+        unflushed = true;
+        return true;
+    }
+
     /** Queues a drain on the event loop if any connection has frames and no drain scheduled. */
     public void flush() {
+        if (!unflushed) {
+            return;
+        }
+        unflushed = false;
         boolean needsDrain = false;
         for (OutboundConnection connection : connections.values()) {
             needsDrain |= connection.flush();
         }
         if (needsDrain) {
             try {
-                loop.execute(this::drain);
+                loop.execute(drain);
             } catch (RejectedExecutionException ignored) {
                 // The transport was closed meanwhile.
             }

@@ -123,7 +123,7 @@ public final class OutboundConnection {
     }
 
     /** Queues a frame, and returns false if it was dropped. May be called on any thread. */
-    public boolean send(Frame frame) {
+    boolean send(Frame frame) {
         boolean queued =
                 queue.isOpen()
                         && fits(frame.payloads().size(), "payloads", limits.batchPayloadsMax())
@@ -312,14 +312,11 @@ public final class OutboundConnection {
             return;
         }
         // If the stream is not ready, the drain stays scheduled and onReady resumes it.
-        boolean more = true;
-        while (more && current.stream.isReady()) {
-            SendQueue.PolledBatch polled = queue.pollBatch();
-            more = polled.more();
-            if (polled.batch().isEmpty()) {
-                return;
+        while (queue.queuedBytes() > 0 && current.stream.isReady()) {
+            FrameBatch batch = FrameBatch.of(settings.self(), queue.pollBatch());
+            if (batch.frames().isEmpty()) {
+                return; // The handshake loop has closed the queue.
             }
-            FrameBatch batch = FrameBatch.of(settings.self(), polled.batch());
             counters.sentFrames.add(batch.frames().size());
             counters.sentBytes.add(batch.size());
             current.stream.send(batch);

@@ -374,8 +374,8 @@ public final class PeerService {
         }
 
         private static boolean sharesFirstEntry(BootGuard.Connection guarded, List<Frame> frames) {
-            for (Frame frame : frames) {
-                if (guarded.isFirstSharedEntry(frame.message())) {
+            for (int i = 0; i < frames.size(); i++) {
+                if (guarded.isFirstSharedEntry(frames.get(i).message())) {
                     return true;
                 }
             }

@@ -24,7 +24,9 @@ final class SendQueue {
 
     private final TransportLimits limits;
     private final ArrayDeque<EncodedFrame> frames = new ArrayDeque<>();
-    private long queuedBytes;
+
+    // Also read without the lock.
+    private volatile long queuedBytes;
 
     /** Null unless the connection is shared with other groups. */
     private @Nullable QueueBudget budget;
@@ -46,14 +48,6 @@ final class SendQueue {
         /** Dropped, because the queue is full or the connection is down. */
         DROPPED
     }
-
-    /**
-     * The frames removed for one gRPC message.
-     *
-     * @param bytes the encoded size of those frames
-     * @param more whether frames remain, so that the drain must continue
-     */
-    record PolledBatch(List<EncodedFrame> batch, long bytes, boolean more) {}
 
     synchronized OfferResult offer(EncodedFrame encoded) {
         if (!open
@@ -84,8 +78,8 @@ final class SendQueue {
         return true;
     }
 
-    /** Removes the oldest frames, as many as fit into one gRPC message. */
-    synchronized PolledBatch pollBatch() {
+    /** Removes the oldest frames, as many as fit into one batch. */
+    synchronized List<EncodedFrame> pollBatch() {
         List<EncodedFrame> batch =
                 new ArrayList<>(Math.min(frames.size(), limits.batchFramesMax()));
         long batchBytes = 0;
@@ -107,14 +101,14 @@ final class SendQueue {
         }
         release(batchBytes);
         drainScheduled = !frames.isEmpty();
-        return new PolledBatch(batch, batchBytes, drainScheduled);
+        return batch;
     }
 
     boolean isOpen() {
         return open;
     }
 
-    private void release(long bytes) {
+    private synchronized void release(long bytes) {
         queuedBytes -= bytes;
         if (budget != null) {
             budget.release(bytes);
@@ -143,7 +137,7 @@ final class SendQueue {
         return dropped;
     }
 
-    synchronized long queuedBytes() {
+    long queuedBytes() {
         return queuedBytes;
     }
 }

@@ -26,7 +26,7 @@ class SendQueueTest {
         assertThat(queue.flush()).isFalse();
         assertThat(offer(1)).isEqualTo(SendQueue.OfferResult.DROPPED);
         queue.open();
-        assertThat(queue.pollBatch().batch()).isEmpty();
+        assertThat(queue.pollBatch()).isEmpty();
     }
 
     @Test
@@ -58,18 +58,19 @@ class SendQueueTest {
         for (int i = 0; i < 3000; i++) {
             offer(20);
         }
-        assertThat(queue.pollBatch().batch()).hasSize(1);
-        assertThat(queue.pollBatch().batch()).hasSize(TestTransport.LIMITS.batchFramesMax());
+        assertThat(queue.pollBatch()).hasSize(1);
+        assertThat(queue.pollBatch()).hasSize(TestTransport.LIMITS.batchFramesMax());
         queue.close();
 
         queue.open();
         for (int i = 0; i < 100; i++) {
             offer(1000);
         }
-        SendQueue.PolledBatch polled = queue.pollBatch();
-        assertThat(polled.bytes()).isBetween(60_000L, (long) TestTransport.LIMITS.batchBytesMax());
-        assertThat(polled.more()).isTrue();
-        assertThat(queue.pollBatch().more()).isFalse();
+        assertThat(queue.pollBatch().stream().mapToLong(EncodedFrame::bytes).sum())
+                .isBetween(60_000L, (long) TestTransport.LIMITS.batchBytesMax());
+        assertThat(queue.queuedBytes()).isPositive();
+        queue.pollBatch();
+        assertThat(queue.queuedBytes()).isZero();
     }
 
     @Test
@@ -79,9 +80,9 @@ class SendQueueTest {
         for (int payloads : new int[] {most, 1, most - 1, 1}) {
             queue.offer(EncodedFrame.of(TestTransport.noOps(payloads)));
         }
-        assertThat(queue.pollBatch().batch()).hasSize(1);
-        assertThat(queue.pollBatch().batch()).hasSize(2);
-        assertThat(queue.pollBatch().batch()).hasSize(1);
+        assertThat(queue.pollBatch()).hasSize(1);
+        assertThat(queue.pollBatch()).hasSize(2);
+        assertThat(queue.pollBatch()).hasSize(1);
     }
 
     @Test
@@ -94,7 +95,7 @@ class SendQueueTest {
         assertThat(queue.flush()).isFalse();
         offer(1);
         assertThat(queue.flush()).isFalse();
-        assertThat(queue.pollBatch().batch()).hasSize(3);
+        assertThat(queue.pollBatch()).hasSize(3);
         offer(1);
         assertThat(queue.flush()).isTrue();
     }
@@ -104,7 +105,7 @@ class SendQueueTest {
         queue.open();
         offer(50_000);
         offer(50_000);
-        assertThat(queue.pollBatch().more()).isTrue();
+        assertThat(queue.pollBatch()).hasSize(1);
         assertThat(offer(1)).isEqualTo(SendQueue.OfferResult.QUEUED);
         assertThat(queue.flush()).isFalse();
     }

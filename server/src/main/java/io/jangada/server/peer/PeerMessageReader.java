@@ -1,22 +1,18 @@
 package io.jangada.server.peer;
 
 import io.grpc.Status;
-import io.jangada.raft.Bytes;
-import io.jangada.transport.internal.codec.StreamMessage;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * gRPC's framing of the messages of one stream: a compression flag, a length and the bytes. A batch
- * is copied once in each direction. The array that it is read into becomes the entries' payloads.
+ * Splits a stream into gRPC's messages: a compression flag, a length and the bytes. The array that
+ * a batch is read into becomes the entries' payloads.
  */
-final class PeerMessageCodec {
-    private static final int PREFIX_BYTES = 1 + Integer.BYTES;
+final class PeerMessageReader {
+    static final int PREFIX_BYTES = 1 + Integer.BYTES;
     private static final byte[] EMPTY = {};
 
     private final int messageBytesMax;
@@ -28,29 +24,8 @@ final class PeerMessageCodec {
     private byte[] message = EMPTY;
     private int messageBytes;
 
-    PeerMessageCodec(int messageBytesMax) {
+    PeerMessageReader(int messageBytesMax) {
         this.messageBytesMax = messageBytesMax;
-    }
-
-    static ByteBuf encode(StreamMessage message, ByteBufAllocator allocator) {
-        int bytes = PREFIX_BYTES + message.size();
-        ByteBuf data = allocator.directBuffer(bytes);
-        message.writeTo(
-                new BufferSink(data.nioBuffer(0, bytes).put((byte) 0).putInt(message.size())));
-        return data.writerIndex(bytes);
-    }
-
-    /** Writes to a buffer that has room for the whole message. */
-    private record BufferSink(ByteBuffer target) implements StreamMessage.Sink {
-        @Override
-        public ByteBuffer reserve(int bytes) {
-            return target;
-        }
-
-        @Override
-        public void put(Bytes bytes) {
-            bytes.writeTo(target);
-        }
     }
 
     /**

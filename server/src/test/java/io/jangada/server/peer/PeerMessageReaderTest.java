@@ -12,7 +12,6 @@ import io.jangada.transport.internal.codec.DrainableMessage;
 import io.jangada.transport.internal.codec.EncodedFrame;
 import io.jangada.transport.internal.codec.FrameBatch;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 
 import org.junit.jupiter.api.Test;
@@ -23,10 +22,10 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-final class PeerMessageCodecTest {
+final class PeerMessageReaderTest {
     @ParameterizedTest
     @CsvSource({"1, false", "1, true", "7, false", "100000, true"})
-    void batchHasGrpcsBytesAndSurvivesAnySplit(int readBytes, boolean trusted) {
+    void batchSurvivesAnySplit(int readBytes, boolean trusted) {
         Payload payload = new Payload(Payload.Kind.COMMAND, Bytes.utf8("value".repeat(4000)));
         EncodedFrame frame =
                 EncodedFrame.of(
@@ -38,15 +37,20 @@ final class PeerMessageCodecTest {
         ByteArrayOutputStream expected = new ByteArrayOutputStream();
         new DrainableMessage(batch).drainTo(expected);
 
-        ByteBuf encoded = PeerMessageCodec.encode(batch, ByteBufAllocator.DEFAULT);
+        ByteBuf encoded =
+                Unpooled.buffer()
+                        .writeByte(0)
+                        .writeInt(expected.size())
+                        .writeBytes(expected.toByteArray());
         ByteBuf twice = Unpooled.copiedBuffer(encoded, encoded);
         encoded.release();
-        PeerMessageCodec codec = new PeerMessageCodec(expected.size());
+
+        PeerMessageReader reader = new PeerMessageReader(expected.size());
         List<Bytes> received = new ArrayList<>();
         while (twice.isReadable()) {
             ByteBuf read = twice.readSlice(Math.min(readBytes, twice.readableBytes()));
             while (read.isReadable()) {
-                byte[] message = codec.read(read, trusted);
+                byte[] message = reader.read(read, trusted);
                 if (message != null) {
                     received.add(Bytes.owned(message));
                 }
@@ -61,6 +65,6 @@ final class PeerMessageCodecTest {
     void doesNotAllocateTheLengthThatAnUnverifiedPeerAnnounces() {
         ByteBuf start = Unpooled.buffer().writeByte(0).writeInt(Integer.MAX_VALUE).writeZero(10);
 
-        assertThat(new PeerMessageCodec(Integer.MAX_VALUE).read(start, false)).isNull();
+        assertThat(new PeerMessageReader(Integer.MAX_VALUE).read(start, false)).isNull();
     }
 }
