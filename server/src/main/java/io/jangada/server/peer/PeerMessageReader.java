@@ -1,23 +1,18 @@
 package io.jangada.server.peer;
 
 import io.grpc.Status;
-import io.jangada.transport.internal.codec.WritableMessage;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.Arrays;
 
 /**
- * gRPC's framing of the messages of one stream: a compression flag, a length and the bytes. A batch
- * is copied once in each direction. The array that it is read into becomes the entries' payloads.
+ * Splits a stream into gRPC's messages: a compression flag, a length and the bytes. The array that
+ * a batch is read into becomes the entries' payloads.
  */
-final class PeerMessageCodec {
-    private static final int PREFIX_BYTES = 1 + Integer.BYTES;
+final class PeerMessageReader {
+    static final int PREFIX_BYTES = 1 + Integer.BYTES;
     private static final byte[] EMPTY = {};
 
     private final int messageBytesMax;
@@ -29,27 +24,8 @@ final class PeerMessageCodec {
     private byte[] message = EMPTY;
     private int messageBytes;
 
-    PeerMessageCodec(int messageBytesMax) {
+    PeerMessageReader(int messageBytesMax) {
         this.messageBytesMax = messageBytesMax;
-    }
-
-    static ByteBuf encode(InputStream message, ByteBufAllocator allocator) {
-        try (message) {
-            if (!(message instanceof WritableMessage writable)) {
-                byte[] bytes = message.readAllBytes();
-                return allocate(bytes.length, allocator).writeBytes(bytes);
-            }
-            int length = writable.available();
-            ByteBuf data = allocate(length, allocator);
-            writable.writeTo(data.nioBuffer(PREFIX_BYTES, length));
-            return data.writerIndex(PREFIX_BYTES + length);
-        } catch (IOException failure) {
-            throw new UncheckedIOException(failure);
-        }
-    }
-
-    private static ByteBuf allocate(int length, ByteBufAllocator allocator) {
-        return allocator.directBuffer(PREFIX_BYTES + length).writeByte(0).writeInt(length);
     }
 
     /**
