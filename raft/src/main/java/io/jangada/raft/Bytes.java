@@ -2,10 +2,7 @@ package io.jangada.raft;
 
 import org.jspecify.annotations.Nullable;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -16,9 +13,6 @@ import java.util.Arrays;
 public final class Bytes implements Comparable<Bytes> {
     /** The byte string of length 0. */
     public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);
-
-    private static final VarHandle LONGS =
-            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] array;
     private final int offset;
@@ -80,7 +74,12 @@ public final class Bytes implements Comparable<Bytes> {
      */
     public long longAt(int index) {
         Check.index(index + Long.BYTES - 1, size);
-        return (long) LONGS.get(array, offset + Check.index(index, size));
+        int start = offset + Check.index(index, size);
+        long value = 0;
+        for (int i = 0; i < Long.BYTES; i++) {
+            value = (value << 8) | (array[start + i] & 0xFF);
+        }
+        return value;
     }
 
     /**

@@ -140,9 +140,9 @@ final class CodecTest {
 
     @Test
     void readsALongOnlyWithinItsSlice() {
-        Bytes slice = Bytes.owned(new byte[] {9, 0, 0, 0, 0, 0, 0, 1, 2, 9}).slice(1, 9);
+        Bytes slice = Bytes.owned(new byte[] {9, 0, 0, 0, 0, 0, 0, 1, -2, 9}).slice(1, 9);
 
-        assertThat(slice.longAt(0)).isEqualTo(0x102);
+        assertThat(slice.longAt(0)).isEqualTo(0x1fe);
         assertThatThrownBy(() -> slice.longAt(1)).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> slice.longAt(-1)).isInstanceOf(IllegalStateException.class);
     }
