@@ -74,6 +74,9 @@ public final class EngineVersionStorage implements VersionStorage {
     private long nextId;
     private long revisionChanges;
 
+    /** The key of the current revision's summary, which sorts before its changes. */
+    private byte[] summaryKey = {};
+
     /** Stays set if a command or a commit throws, so that half of one is never committed. */
     private boolean writing;
 
@@ -273,6 +276,10 @@ public final class EngineVersionStorage implements VersionStorage {
         if (pair.isTombstone() != (replaced == null || replaced.isTombstone())) {
             index.add(pair.key(), pair.isTombstone() ? -1 : 1, pair.modRevision());
         }
+        if (revisionChanges == 0) {
+            summaryKey = Position.startOf(pair.modRevision()).key();
+            buffer.reserve(Table.CHANGES, summaryKey);
+        }
         StoredVersion version = versionRecords.write(replaced, pair, nextId++);
         // A large delete would otherwise fill the cache with tombstones.
         cache.update(pair.key(), pair.isTombstone() ? null : version);
@@ -284,7 +291,7 @@ public final class EngineVersionStorage implements VersionStorage {
     public void endRevision(long revision, long discardedBytes) {
         buffer.put(
                 Table.CHANGES,
-                Position.startOf(revision).key(),
+                summaryKey,
                 Records.encode(new Records.Summary(revisionChanges, discardedBytes, false)));
         revisionChanges = 0;
         completedRevision = revision;

@@ -12,8 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * The writes that the engine has not received yet. Readers see them on top of the engine, so many
@@ -34,19 +32,18 @@ public final class WriteBuffer {
 
     private final StorageEngine engine;
     private final long bytesMax;
-    private volatile Contents contents = new Contents(emptyTables(), null);
+    private volatile Contents contents =
+            new Contents(TABLES.stream().map(ignored -> new BufferedTable(0)).toList(), null);
     private long bytes;
 
     /**
      * @param storedChangesEnd all changes from this key on are in {@code tables}; null if unknown
      */
     @SuppressWarnings("ArrayRecordComponent")
-    private record Contents(
-            List<ConcurrentSkipListMap<byte[], byte[]>> tables,
-            byte @Nullable [] storedChangesEnd) {
+    private record Contents(List<BufferedTable> tables, byte @Nullable [] storedChangesEnd) {
 
         @SuppressWarnings("EnumOrdinal")
-        ConcurrentSkipListMap<byte[], byte[]> of(Table table) {
+        BufferedTable of(Table table) {
             return tables.get(table.ordinal());
         }
 
@@ -57,11 +54,11 @@ public final class WriteBuffer {
         }
 
         Contents afterWrite() {
-            var last = of(Table.CHANGES).lastEntry();
+            byte[] last = of(Table.CHANGES).lastKey();
             return new Contents(
-                    emptyTables(),
-                    last != null && hasAllFrom(Table.CHANGES, last.getKey())
-                            ? Arrays.copyOf(last.getKey(), last.getKey().length + 1)
+                    tables.stream().map(BufferedTable::successor).toList(),
+                    last != null && hasAllFrom(Table.CHANGES, last)
+                            ? Arrays.copyOf(last, last.length + 1)
                             : storedChangesEnd);
         }
     }
@@ -71,13 +68,7 @@ public final class WriteBuffer {
         this.bytesMax = bytesMax;
     }
 
-    private static List<ConcurrentSkipListMap<byte[], byte[]>> emptyTables() {
-        List<ConcurrentSkipListMap<byte[], byte[]>> empty = new ArrayList<>(TABLES.size());
-        TABLES.forEach(ignored -> empty.add(new ConcurrentSkipListMap<>(Arrays::compareUnsigned)));
-        return empty;
-    }
-
-    private ConcurrentSkipListMap<byte[], byte[]> of(Table table) {
+    private BufferedTable of(Table table) {
         return contents.of(table);
     }
 
@@ -92,6 +83,11 @@ public final class WriteBuffer {
     public void put(Table table, byte[] key, byte[] value) {
         of(table).put(key, value);
         bytes += RECORD_OVERHEAD + (long) key.length + value.length;
+    }
+
+    /** Announces a record that is put after higher ones, so that it need not be sorted in. */
+    public void reserve(Table table, byte[] key) {
+        of(table).reserve(key);
     }
 
     public void delete(Table table, byte[] key) {
@@ -121,14 +117,14 @@ public final class WriteBuffer {
         }
         WriteBatch batch = new WriteBatch();
         for (Table table : TABLES) {
-            of(table)
-                    .forEach((key, value) -> {
-                        if (isDeleted(value)) {
-                            batch.delete(table, key);
-                        } else {
-                            batch.put(table, key, value);
-                        }
-                    });
+            BufferedTable.Cursor records = of(table).cursor(new byte[0], null);
+            while (records.advance()) {
+                if (isDeleted(records.value())) {
+                    batch.delete(table, records.key());
+                } else {
+                    batch.put(table, records.key(), records.value());
+                }
+            }
         }
         engine.write(batch);
         contents = contents.afterWrite();
@@ -178,9 +174,7 @@ public final class WriteBuffer {
                     return;
                 }
                 Contents now = contents;
-                var buffered =
-                        to == null ? now.of(table).tailMap(from) : now.of(table).subMap(from, to);
-                Merge merge = new Merge(buffered.entrySet().iterator(), visitor);
+                Merge merge = new Merge(now.of(table).cursor(from, to), visitor);
                 if (!now.hasAllFrom(table, from)) {
                     stored.scan(table, from, to, merge);
                 }
@@ -190,12 +184,11 @@ public final class WriteBuffer {
             @Override
             public List<byte @Nullable []> firstOfEach(
                     Table table, List<byte[]> from, List<byte[]> to) {
-                var buffered = of(table);
+                BufferedTable buffered = of(table);
                 List<byte @Nullable []> values =
                         new ArrayList<>(stored.firstOfEach(table, from, to));
                 for (int i = 0; i < values.size(); i++) {
-                    byte[] first = buffered.ceilingKey(from.get(i));
-                    if (first != null && Arrays.compareUnsigned(first, to.get(i)) < 0) {
+                    if (buffered.hasKeyIn(from.get(i), to.get(i))) {
                         values.set(
                                 i,
                                 EngineReader.super
@@ -211,25 +204,25 @@ public final class WriteBuffer {
 
     /** Merges buffered records into a scan of the engine; they replace those with the same key. */
     private static final class Merge implements EngineReader.Visitor {
-        private final Iterator<Map.Entry<byte[], byte[]>> buffered;
+        private final BufferedTable.Cursor buffered;
         private final EngineReader.Visitor visitor;
-        private Map.@Nullable Entry<byte[], byte[]> next;
+        private boolean hasBuffered;
         private boolean continues = true;
 
-        Merge(Iterator<Map.Entry<byte[], byte[]>> buffered, EngineReader.Visitor visitor) {
+        Merge(BufferedTable.Cursor buffered, EngineReader.Visitor visitor) {
             this.buffered = buffered;
             this.visitor = visitor;
-            this.next = buffered.hasNext() ? buffered.next() : null;
+            this.hasBuffered = buffered.advance();
         }
 
         @Override
         public boolean visit(byte[] key, byte[] value) {
-            while (next != null) {
-                int order = Arrays.compareUnsigned(next.getKey(), key);
+            while (hasBuffered) {
+                int order = Arrays.compareUnsigned(buffered.key(), key);
                 if (order > 0) {
                     break;
                 }
-                visitBuffered(next);
+                visitBuffered();
                 if (order == 0 || !continues) {
                     return continues;
                 }
@@ -239,16 +232,15 @@ public final class WriteBuffer {
         }
 
         void visitRest() {
-            while (continues && next != null) {
-                visitBuffered(next);
+            while (continues && hasBuffered) {
+                visitBuffered();
             }
         }
 
-        private void visitBuffered(Map.Entry<byte[], byte[]> record) {
+        private void visitBuffered() {
             continues =
-                    isDeleted(record.getValue())
-                            || visitor.visit(record.getKey(), record.getValue());
-            next = buffered.hasNext() ? buffered.next() : null;
+                    isDeleted(buffered.value()) || visitor.visit(buffered.key(), buffered.value());
+            hasBuffered = buffered.advance();
         }
     }
 }

@@ -1,0 +1,200 @@
+package io.jangada.kv.internal.record;
+
+import static java.util.Objects.requireNonNull;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * A sorted map for one writer and any number of readers, without a lock. A key above all others is
+ * appended to an array, which takes one comparison. Only the keys that arrive out of order go into
+ * a skip list. No key is in both, and none is ever removed.
+ */
+final class BufferedTable {
+
+    private static final int CAPACITY_MIN = 8;
+    private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(byte[][].class);
+
+    private final ConcurrentSkipListMap<byte[], byte[]> inserted =
+            new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+
+    /** Each key, followed by its value or by null. A larger copy replaces the full array. */
+    private volatile byte[] @Nullable [] appended;
+
+    /** The records in {@link #appended}. A reader takes this first, and then the array. */
+    private volatile int count;
+
+    /**
+     * @param capacity how many keys are expected to arrive in order
+     */
+    BufferedTable(int capacity) {
+        appended = new byte[2 * Math.max(capacity, CAPACITY_MIN)][];
+    }
+
+    /** Returns an empty table for a load like this one's. */
+    BufferedTable successor() {
+        return new BufferedTable(count + count / 4);
+    }
+
+    void put(byte[] key, byte[] value) {
+        if (tryAppend(key, value)) {
+            return;
+        }
+        int index = search(key, count);
+        if (index >= 0) {
+            SLOT.setRelease(appended, 2 * index + 1, value);
+        } else {
+            inserted.put(key, value);
+        }
+    }
+
+    /** Keeps a place in the array for a key that gets its value only after higher ones. */
+    void reserve(byte[] key) {
+        tryAppend(key, null);
+    }
+
+    private boolean tryAppend(byte[] key, byte @Nullable [] value) {
+        byte[] last = lastKey();
+        if (last != null && Arrays.compareUnsigned(key, last) <= 0) {
+            return false;
+        }
+        int index = count;
+        if (2 * index == appended.length) {
+            appended = Arrays.copyOf(appended, 4 * index);
+        }
+        byte[] @Nullable [] slots = appended;
+        slots[2 * index] = key;
+        slots[2 * index + 1] = value;
+        count = index + 1;
+        return true;
+    }
+
+    /** The highest key, which may only be reserved; null if there is none. */
+    byte @Nullable [] lastKey() {
+        int size = count;
+        return size == 0 ? null : keyAt(size - 1);
+    }
+
+    byte @Nullable [] get(byte[] key) {
+        int index = search(key, count);
+        return index >= 0 ? valueAt(index) : inserted.get(key);
+    }
+
+    /** Whether a key lies from {@code from} up to, but not including, {@code to}. */
+    boolean hasKeyIn(byte[] from, byte[] to) {
+        int size = count;
+        int index = ceiling(from, size);
+        byte[] other = inserted.ceilingKey(from);
+        return (index < size && Arrays.compareUnsigned(keyAt(index), to) < 0)
+                || (other != null && Arrays.compareUnsigned(other, to) < 0);
+    }
+
+    private int ceiling(byte[] key, int size) {
+        int index = search(key, size);
+        return index >= 0 ? index : -index - 1;
+    }
+
+    private byte[] keyAt(int index) {
+        return requireNonNull(appended[2 * index]);
+    }
+
+    private byte @Nullable [] valueAt(int index) {
+        return (byte[]) SLOT.getAcquire(appended, 2 * index + 1);
+    }
+
+    /**
+     * Searches the first {@code size} appended keys, with the result of {@link
+     * Arrays#binarySearch}. Most keys are either older than all or among the last, so the search
+     * tries the first key and then goes back from the end in growing steps.
+     */
+    private int search(byte[] key, int size) {
+        if (size == 0 || Arrays.compareUnsigned(key, keyAt(0)) < 0) {
+            return -1;
+        }
+        int low = 0;
+        int high = size - 1;
+        while (low <= high) {
+            int probe = Math.max((low + high) >>> 1, high - (size - 1 - high));
+            int order = Arrays.compareUnsigned(keyAt(probe), key);
+            if (order == 0) {
+                return probe;
+            } else if (order < 0) {
+                low = probe + 1;
+            } else {
+                high = probe - 1;
+            }
+        }
+        return -low - 1;
+    }
+
+    /**
+     * Opens a cursor from {@code from} up to, but not including, {@code to}.
+     *
+     * @param to not below {@code from}; null for the end of the table
+     */
+    Cursor cursor(byte[] from, byte @Nullable [] to) {
+        return new Cursor(from, to);
+    }
+
+    /** Walks in key order. It sees every write that preceded it, and may see later ones. */
+    final class Cursor {
+        private final Iterator<Map.Entry<byte[], byte[]>> rest;
+        private final int end;
+        private Map.@Nullable Entry<byte[], byte[]> nextInserted;
+        private int nextAppended;
+
+        /** The current record. */
+        private byte[] key;
+
+        private byte[] value;
+
+        private Cursor(byte[] from, byte @Nullable [] to) {
+            int size = count;
+            nextAppended = ceiling(from, size);
+            end = to == null ? size : ceiling(to, size);
+            rest =
+                    (to == null ? inserted.tailMap(from) : inserted.subMap(from, to))
+                            .entrySet()
+                            .iterator();
+            nextInserted = rest.hasNext() ? rest.next() : null;
+            key = from;
+            value = from;
+        }
+
+        /** Moves to the first or the next record; returns false if there is none. */
+        boolean advance() {
+            Map.Entry<byte[], byte[]> other = nextInserted;
+            while (nextAppended < end
+                    && (other == null
+                            || Arrays.compareUnsigned(keyAt(nextAppended), other.getKey()) < 0)) {
+                key = keyAt(nextAppended);
+                byte[] found = valueAt(nextAppended++);
+                if (found != null) {
+                    value = found;
+                    return true;
+                }
+            }
+            if (other == null) {
+                return false;
+            }
+            key = other.getKey();
+            value = other.getValue();
+            nextInserted = rest.hasNext() ? rest.next() : null;
+            return true;
+        }
+
+        byte[] key() {
+            return key;
+        }
+
+        byte[] value() {
+            return value;
+        }
+    }
+}
