@@ -1,6 +1,7 @@
 package io.jangada.database;
 
 import io.jangada.database.internal.codec.AuthCodec;
+import io.jangada.database.internal.codec.CommandSizes;
 import io.jangada.database.internal.codec.DecodedCommand;
 import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.database.internal.codec.FieldEncoder;
@@ -102,7 +103,11 @@ public final class Commands {
                     case LeaseCheckpoint ignored -> LEASE_CHECKPOINT;
                     case Disarm ignored -> DISARM;
                 };
-        FieldEncoder to = new FieldEncoder();
+        FieldEncoder to =
+                new FieldEncoder(
+                        1
+                                + FieldEncoder.unsignedBytes(quotaBytes)
+                                + CommandSizes.estimate(command));
         to.oneByte(version(type));
         to.oneByte(type);
         to.unsigned(quotaBytes);

@@ -34,6 +34,8 @@ public final class Database implements StateMachine<Result> {
     private volatile Stores stores =
             new Stores(new Store(), new AuthStore(AuthStore.State.INITIAL));
 
+    private final Guard guard = new Guard(this::auth);
+
     /** The state that a snapshot restore replaces atomically. */
     private record Stores(Store store, AuthStore auth) {}
 
@@ -70,9 +72,7 @@ public final class Database implements StateMachine<Result> {
             return refusal != null ? refusal : new Result.Done(current.store.revision());
         }
         DecodedCommand proposed = Commands.decode(entry.command());
-        Refusal denied =
-                new Guard(() -> current.auth)
-                        .check(entry.caller(), proposed.command(), current.store);
+        Refusal denied = guard.check(entry.caller(), proposed.command(), current.store);
         if (denied != null) {
             return denied;
         }

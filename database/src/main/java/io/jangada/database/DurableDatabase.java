@@ -52,6 +52,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     private static final String CORRUPT = "the store is corrupt: ";
 
     private final Database database = new Database();
+    private final ResultBudget noResult = ResultBudget.none();
     private final EngineDirectory directory;
     private final long cacheBytes;
     private final ConversionListener listener;
@@ -206,7 +207,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
 
     @Override
     public void applyWithoutResult(long index, Bytes command) {
-        Result unused = apply(index, command, ResultBudget.none());
+        Result unused = apply(index, command, noResult);
     }
 
     /** See {@link Database#apply(long, Bytes, ResultBudget)}. */

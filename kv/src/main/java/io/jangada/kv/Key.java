@@ -65,6 +65,11 @@ public final class Key implements Comparable<Key> {
         return Byte.toUnsignedInt(bytes[position]);
     }
 
+    /** Writes all bytes to {@code target}, which must have {@link #size} bytes remaining. */
+    public void writeTo(ByteBuffer target) {
+        target.put(bytes);
+    }
+
     /** A read-only view of all bytes. */
     public ByteBuffer buffer() {
         return ByteBuffer.wrap(bytes).asReadOnlyBuffer();

@@ -45,7 +45,10 @@ public final class ResultBudget {
         return new ResultBudget(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    /** Returns a budget that is exceeded already, for a caller that does not need the result. */
+    /**
+     * Returns a budget that is exceeded already, for a caller that does not need the result. It
+     * stays so, and may therefore serve one command after another.
+     */
     public static ResultBudget none() {
         ResultBudget none = new ResultBudget(0, 0, 0);
         none.meter.exceed();

@@ -70,6 +70,11 @@ public final class Value implements Comparable<Value> {
         return size() == 0;
     }
 
+    /** Writes all bytes to {@code target}, which must have {@link #size} bytes remaining. */
+    public void writeTo(ByteBuffer target) {
+        target.put(array());
+    }
+
     /** A read-only view of all bytes. */
     public ByteBuffer buffer() {
         return ByteBuffer.wrap(array()).asReadOnlyBuffer();

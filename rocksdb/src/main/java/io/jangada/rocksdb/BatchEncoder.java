@@ -6,14 +6,15 @@ import io.jangada.kv.engine.WriteBatch;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.List;
 
 /**
  * Turns a batch into RocksDB's. Small records cross JNI in one call, in the serialized form of
  * RocksDB's {@code db/write_batch.cc}, which is stable because its log consists of it. Large ones
- * cross one by one, since the extra copies would cost more than the calls.
+ * cross one by one, since the extra copies would cost more than the calls. Owned by the writing
+ * thread.
  */
 final class BatchEncoder {
 
@@ -25,11 +26,20 @@ final class BatchEncoder {
     /** A sequence number, which the write sets, and the number of records. */
     private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
 
+    /** A record's type, its family (0 to 3) and two lengths of up to three bytes. */
+    private static final int RECORD_HEADER_BYTES_MAX = 8;
+
+    /** A blob that only RocksDB's log would keep. */
+    private static final byte LOG_DATA = 3;
+
     private static final byte DELETE_IN_FAMILY = 4;
     private static final byte PUT_IN_FAMILY = 5;
 
     private final NativeDatabase database;
     private final int[] familyIds;
+
+    /** The array of the last batch, for the next one, unless the heap was collected meanwhile. */
+    private WeakReference<byte[]> lastArray = new WeakReference<>(new byte[0]);
 
     BatchEncoder(NativeDatabase database) {
         this.database = database;
@@ -38,45 +48,57 @@ final class BatchEncoder {
 
     /** The caller must have acquired the database, and must close the result. */
     org.rocksdb.WriteBatch encode(WriteBatch batch) throws RocksDBException {
-        List<WriteBatch.Write> writes = batch.writes();
-        long bytes = HEADER_BYTES + batch.bytes();
-        for (WriteBatch.Write write : writes) {
-            byte[] value = write.value();
-            bytes += 1 + varintBytes(familyId(write.table())) + varintBytes(write.key().length);
-            bytes += value == null ? 0 : varintBytes(value.length);
-        }
-        return bytes <= Math.min(SERIALIZED_BYTES_MAX, (long) MEAN_RECORD_BYTES_MAX * writes.size())
-                ? new org.rocksdb.WriteBatch(serialize(writes, (int) bytes))
-                : addEach(writes, (int) Math.min(bytes, Integer.MAX_VALUE));
+        long bytesMax =
+                HEADER_BYTES + batch.bytes() + RECORD_HEADER_BYTES_MAX * (batch.size() + 1L);
+        return bytesMax <= SERIALIZED_BYTES_MAX
+                        && batch.bytes() <= (long) MEAN_RECORD_BYTES_MAX * batch.size()
+                ? new org.rocksdb.WriteBatch(serialize(batch, arrayFor((int) bytesMax)))
+                : addEach(batch, (int) Math.min(bytesMax, Integer.MAX_VALUE));
     }
 
-    private byte[] serialize(List<WriteBatch.Write> writes, int bytes) {
-        ByteBuffer out = ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
-        out.putLong(0).putInt(writes.size());
-        for (WriteBatch.Write write : writes) {
-            byte[] value = write.value();
-            out.put(value == null ? DELETE_IN_FAMILY : PUT_IN_FAMILY);
-            putVarint(out, familyId(write.table()));
-            putVarint(out, write.key().length);
-            out.put(write.key());
-            if (value != null) {
-                putVarint(out, value.length);
-                out.put(value);
-            }
+    /** RocksDB copies the whole array, so the last one serves only a batch of about its size. */
+    private byte[] arrayFor(int bytes) {
+        byte[] array = lastArray.get();
+        if (array == null || array.length < bytes || array.length > bytes + bytes / 4) {
+            array = new byte[bytes];
+            lastArray = new WeakReference<>(array);
         }
-        return out.array();
+        return array;
     }
 
-    private org.rocksdb.WriteBatch addEach(List<WriteBatch.Write> writes, int bytes)
-            throws RocksDBException {
+    private byte[] serialize(WriteBatch batch, byte[] out) {
+        ByteBuffer.wrap(out).order(ByteOrder.LITTLE_ENDIAN).putLong(0).putInt(batch.size());
+        int at = HEADER_BYTES;
+        for (int i = 0; i < batch.size(); i++) {
+            byte[] value = batch.value(i);
+            out[at++] = value == null ? DELETE_IN_FAMILY : PUT_IN_FAMILY;
+            at = putVarint(out, at, familyId(batch.table(i)));
+            at = putString(out, at, batch.key(i));
+            at = value == null ? at : putString(out, at, value);
+        }
+        pad(out, at);
+        return out;
+    }
+
+    /** Declares the rest of the array a blob. Its length always takes three bytes. */
+    private static void pad(byte[] out, int at) {
+        int length = out.length - at - 4;
+        out[at] = LOG_DATA;
+        out[at + 1] = (byte) (length | 0x80);
+        out[at + 2] = (byte) ((length >>> 7) | 0x80);
+        out[at + 3] = (byte) (length >>> 14);
+    }
+
+    private org.rocksdb.WriteBatch addEach(WriteBatch writes, int bytes) throws RocksDBException {
         var batch = new org.rocksdb.WriteBatch(bytes);
         try {
-            for (WriteBatch.Write write : writes) {
-                byte[] value = write.value();
+            for (int i = 0; i < writes.size(); i++) {
+                ColumnFamilyHandle family = database.family(writes.table(i));
+                byte[] value = writes.value(i);
                 if (value == null) {
-                    batch.delete(database.family(write.table()), write.key());
+                    batch.delete(family, writes.key(i));
                 } else {
-                    batch.put(database.family(write.table()), write.key(), value);
+                    batch.put(family, writes.key(i), value);
                 }
             }
             return batch;
@@ -91,15 +113,20 @@ final class BatchEncoder {
         return familyIds[table.ordinal()];
     }
 
-    private static int varintBytes(int value) {
-        return Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(value | 1), 7);
+    /** Returns the offset after what it has written, as {@link #putVarint} does. */
+    private static int putString(byte[] out, int offset, byte[] bytes) {
+        int at = putVarint(out, offset, bytes.length);
+        System.arraycopy(bytes, 0, out, at, bytes.length);
+        return at + bytes.length;
     }
 
-    private static void putVarint(ByteBuffer out, int value) {
+    private static int putVarint(byte[] out, int offset, int value) {
+        int at = offset;
         int rest = value;
         for (; rest >= 0x80; rest >>>= 7) {
-            out.put((byte) (rest | 0x80));
+            out[at++] = (byte) (rest | 0x80);
         }
-        out.put((byte) rest);
+        out[at] = (byte) rest;
+        return at + 1;
     }
 }

@@ -9,6 +9,7 @@ import org.rocksdb.RocksDBException;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Constructor;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -58,9 +59,9 @@ final class LongKeyLayout {
     }
 
     void beforeWrite(WriteBatch batch) {
-        for (WriteBatch.Write write : batch.writes()) {
-            if (hasLongKey(write)) {
-                addUnflushed(write.key().length);
+        for (int i = 0; i < batch.size(); i++) {
+            if (hasLongKey(batch, i)) {
+                addUnflushed(batch.key(i).length);
             }
         }
     }
@@ -72,7 +73,7 @@ final class LongKeyLayout {
      */
     void shortenFileBounds(WriteBatch batch) throws RocksDBException {
         if (!readLimiter.isSerial()
-                || batch.writes().stream().noneMatch(LongKeyLayout::hasLongKey)) {
+                || IntStream.range(0, batch.size()).noneMatch(i -> hasLongKey(batch, i))) {
             return;
         }
         for (byte[] bound : new byte[][] {{}, {(byte) 0xff}}) {
@@ -82,8 +83,9 @@ final class LongKeyLayout {
         }
     }
 
-    private static boolean hasLongKey(WriteBatch.Write write) {
-        return write.table() == Table.KEYS && write.key().length > LongKeyLimit.SHORT_KEY_BYTES_MAX;
+    private static boolean hasLongKey(WriteBatch batch, int index) {
+        return batch.table(index) == Table.KEYS
+                && batch.key(index).length > LongKeyLimit.SHORT_KEY_BYTES_MAX;
     }
 
     private synchronized void addUnflushed(int keyBytes) {

@@ -103,6 +103,23 @@ class EngineContractTest {
     }
 
     @Test
+    void smallerBatchRepeatsNothingOfTheOneBefore() {
+        List<String> expected = new ArrayList<>();
+        for (int records = 999; records > 800; records -= 90) {
+            String value = String.valueOf(records).repeat(50);
+            WriteBatch batch = new WriteBatch();
+            for (int i = 1; i <= records; i++) {
+                batch.put(Table.KEYS, bytes("k" + (1_000 + i)), bytes(value));
+            }
+            engine.write(batch);
+            put(engine, "k" + (1_000 + records), "later" + value.repeat(9));
+            expected.add("KEYS k" + (1_000 + records) + "=later" + value.repeat(9));
+        }
+
+        assertThat(contents(engine)).hasSize(999).containsAll(expected);
+    }
+
+    @Test
     void scansHalfOpenRangeInUnsignedOrderWithoutLaterWrites() {
         List.of("a", "b", "é", "c", "ü").forEach(key -> put(engine, key, "old"));
         List<String> seen = new ArrayList<>();

@@ -2,9 +2,10 @@ package io.jangada.kv.engine;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.AbstractList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Writes that an engine applies atomically and in order. The batch and the engine keep the arrays,
@@ -12,8 +13,25 @@ import java.util.List;
  */
 public final class WriteBatch {
 
-    private final List<Write> writes = new ArrayList<>();
+    private static final int CAPACITY_MIN = 8;
+
+    // One slot of each array for each write.
+    private Table[] tables;
+    private byte[][] keys;
+    private byte[] @Nullable [] values;
+    private int size;
     private long bytes;
+
+    public WriteBatch() {
+        this(0);
+    }
+
+    /** Creates a batch that holds {@code capacity} writes, not negative, before it has to grow. */
+    public WriteBatch(int capacity) {
+        tables = new Table[capacity];
+        keys = new byte[capacity][];
+        values = new byte[capacity][];
+    }
 
     /** One put or delete. */
     public static final class Write {
@@ -43,19 +61,61 @@ public final class WriteBatch {
 
     /** Sets the value of a key. */
     public void put(Table table, byte[] key, byte[] value) {
-        writes.add(new Write(table, key, value));
+        add(table, key, value);
         bytes += key.length + (long) value.length;
     }
 
     /** Deletes a key, whether or not it exists. */
     public void delete(Table table, byte[] key) {
-        writes.add(new Write(table, key, null));
+        add(table, key, null);
         bytes += key.length;
     }
 
-    /** A read-only view of the writes, in order. */
+    private void add(Table table, byte[] key, byte @Nullable [] value) {
+        if (size == keys.length) {
+            int capacity = Math.max(CAPACITY_MIN, 2 * size);
+            tables = Arrays.copyOf(tables, capacity);
+            keys = Arrays.copyOf(keys, capacity);
+            values = Arrays.copyOf(values, capacity);
+        }
+        tables[size] = table;
+        keys[size] = key;
+        values[size++] = value;
+    }
+
+    /** The number of writes. */
+    public int size() {
+        return size;
+    }
+
+    /** The table of the write at {@code index}, which counts from 0 and is below {@link #size}. */
+    public Table table(int index) {
+        return tables[Objects.checkIndex(index, size)];
+    }
+
+    /** The key of the write at {@code index}. */
+    public byte[] key(int index) {
+        return keys[Objects.checkIndex(index, size)];
+    }
+
+    /** The new value of the write at {@code index}; null for a delete. */
+    public byte @Nullable [] value(int index) {
+        return values[Objects.checkIndex(index, size)];
+    }
+
+    /** A read-only view of the writes, in order. It creates an object for each that is read. */
     public List<Write> writes() {
-        return Collections.unmodifiableList(writes);
+        return new AbstractList<>() {
+            @Override
+            public Write get(int index) {
+                return new Write(table(index), key(index), value(index));
+            }
+
+            @Override
+            public int size() {
+                return size;
+            }
+        };
     }
 
     /** The total size of the keys and values. */
@@ -64,12 +124,14 @@ public final class WriteBatch {
     }
 
     public boolean isEmpty() {
-        return writes.isEmpty();
+        return size == 0;
     }
 
     /** Removes all writes. */
     public void clear() {
-        writes.clear();
+        Arrays.fill(keys, 0, size, null);
+        Arrays.fill(values, 0, size, null);
+        size = 0;
         bytes = 0;
     }
 }

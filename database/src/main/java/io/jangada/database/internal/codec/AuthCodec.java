@@ -9,7 +9,6 @@ import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Permission;
 import io.jangada.raft.Bytes;
 
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -80,15 +79,18 @@ public final class AuthCodec {
 
     /** Prefixes {@code command} with its caller. */
     public static Bytes withCaller(Caller caller, Bytes command) {
-        FieldEncoder to = new FieldEncoder();
+        Key name = Key.of(caller.name());
+        FieldEncoder to =
+                new FieldEncoder(
+                        1
+                                + FieldEncoder.stringBytes(name.size())
+                                + FieldEncoder.unsignedBytes(caller.revision())
+                                + command.size());
         to.oneByte(WITH_CALLER);
-        writeText(caller.name(), to);
+        to.key(name);
         to.unsigned(caller.revision());
-        Bytes head = to.bytes();
-        ByteBuffer whole = ByteBuffer.allocate(head.size() + command.size());
-        head.writeTo(whole);
-        command.writeTo(whole);
-        return Bytes.owned(whole.array());
+        to.append(command);
+        return to.bytes();
     }
 
     /** A log entry split into its caller and its command. */

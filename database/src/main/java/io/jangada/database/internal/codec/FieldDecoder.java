@@ -49,8 +49,12 @@ public record FieldDecoder(ByteBuffer source, Function<String, RuntimeException>
 
     /** Reads a count, and then that many items. */
     public <T> List<T> list(Supplier<T> item) {
+        int count = count();
+        if (count <= 1) {
+            return count == 0 ? List.of() : List.of(item.get());
+        }
         List<T> items = new ArrayList<>();
-        for (int left = count(); left > 0; left--) {
+        for (int left = count; left > 0; left--) {
             items.add(item.get());
         }
         return List.copyOf(items);
@@ -90,18 +94,21 @@ public record FieldDecoder(ByteBuffer source, Function<String, RuntimeException>
     }
 
     public Key key() {
-        return Key.copyOf(byteString());
+        return byteString(Key::copyOf);
     }
 
     public Value value() {
-        return Value.copyOf(byteString());
+        return byteString(Value::copyOf);
     }
 
-    private ByteBuffer byteString() {
+    /** Narrows the source to the string for the copy, which saves a slice. */
+    private <T> T byteString(Function<ByteBuffer, T> copyOf) {
         int size = count();
-        ByteBuffer bytes = source.slice(source.position(), size);
-        source.position(source.position() + size);
-        return bytes;
+        int limit = source.limit();
+        int end = source.position() + size;
+        T copy = copyOf.apply(source.limit(end));
+        source.limit(limit).position(end);
+        return copy;
     }
 
     public Span span() {

@@ -16,7 +16,35 @@ public final class FieldEncoder {
     /** Queues count only the size of a result, so it keeps at most this fraction more. */
     private static final int UNUSED_DIVISOR = 16;
 
-    private ByteBuffer target = ByteBuffer.allocate(SPARE_BYTES);
+    private ByteBuffer target;
+
+    public FieldEncoder() {
+        this(SPARE_BYTES);
+    }
+
+    /** With the exact {@code capacity}, the bytes are written once and never copied. */
+    public FieldEncoder(int capacity) {
+        target = ByteBuffer.allocate(capacity);
+    }
+
+    /** The size of {@link #unsigned}. */
+    public static int unsignedBytes(long number) {
+        return (Long.SIZE + 6 - Long.numberOfLeadingZeros(number | 1)) / 7;
+    }
+
+    /** The size of {@link #signed}. */
+    public static int signedBytes(long number) {
+        return unsignedBytes(zigZag(number));
+    }
+
+    /** The size of a key or a value of {@code size} bytes. */
+    public static int stringBytes(int size) {
+        return unsignedBytes(size) + size;
+    }
+
+    private static long zigZag(long number) {
+        return (number << 1) ^ (number >> 63);
+    }
 
     public void oneByte(int number) {
         ensureCapacity(1).put((byte) number);
@@ -26,7 +54,7 @@ public final class FieldEncoder {
      * Writes a varint: seven bits per byte, lowest first, with the top bit set on all but the last.
      */
     public void unsigned(long number) {
-        ByteBuffer to = ensureCapacity(10);
+        ByteBuffer to = ensureCapacity(unsignedBytes(number));
         long rest = number;
         while ((rest & ~0x7fL) != 0) {
             to.put((byte) (rest | 0x80));
@@ -37,17 +65,22 @@ public final class FieldEncoder {
 
     /** Writes a zigzag varint (0, -1, 1, -2, …), so that small numbers of either sign are short. */
     public void signed(long number) {
-        unsigned((number << 1) ^ (number >> 63));
+        unsigned(zigZag(number));
     }
 
     public void key(Key key) {
         unsigned(key.size());
-        ensureCapacity(key.size()).put(key.buffer());
+        key.writeTo(ensureCapacity(key.size()));
     }
 
     public void value(Value value) {
         unsigned(value.size());
-        ensureCapacity(value.size()).put(value.buffer());
+        value.writeTo(ensureCapacity(value.size()));
+    }
+
+    /** Writes bytes that are encoded already. */
+    public void append(Bytes encoded) {
+        encoded.writeTo(ensureCapacity(encoded.size()));
     }
 
     public void span(Span span) {

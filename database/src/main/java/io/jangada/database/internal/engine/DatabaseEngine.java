@@ -181,9 +181,9 @@ public final class DatabaseEngine {
                 (key, ignored) -> {
                     deletes.delete(Table.METADATA, key);
                     deletedResultsUpTo = ByteBuffer.wrap(key).getLong(1);
-                    return deletes.writes().size() < RESULTS_DELETED_PER_STEP;
+                    return deletes.size() < RESULTS_DELETED_PER_STEP;
                 });
-        if (deletes.writes().size() < RESULTS_DELETED_PER_STEP) {
+        if (deletes.size() < RESULTS_DELETED_PER_STEP) {
             deletedResultsUpTo = index;
         }
         if (!deletes.isEmpty()) {
@@ -208,7 +208,11 @@ public final class DatabaseEngine {
             records.put(Table.METADATA, AUTH_KEY, to.bytes().toArray());
         }
         if (storedAuth == null || !reached.equals(position)) {
-            FieldEncoder to = new FieldEncoder();
+            FieldEncoder to =
+                    new FieldEncoder(
+                            1
+                                    + FieldEncoder.unsignedBytes(reached.index())
+                                    + FieldEncoder.unsignedBytes(reached.term()));
             to.oneByte(FORMAT);
             to.unsigned(reached.index());
             to.unsigned(reached.term());

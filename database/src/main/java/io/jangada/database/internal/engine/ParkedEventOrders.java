@@ -35,7 +35,7 @@ final class ParkedEventOrders implements StoreRestorer.EventOrderQueue {
         value.putLong(order.revision());
         order.runs().forEach(run -> value.putInt(run.firstRank()).putInt(run.length()));
         batch.put(Table.METADATA, key(count++), value.array());
-        if (batch.writes().size() >= BATCH_RECORDS || batch.bytes() >= BATCH_BYTES) {
+        if (batch.size() >= BATCH_RECORDS || batch.bytes() >= BATCH_BYTES) {
             write();
         }
     }

@@ -27,7 +27,10 @@ record TxnPlan(boolean succeeded, List<Operation> operations, List<TxnPlan> nest
     }
 
     private static TxnPlan of(Txn txn, Predicate<Compare> holds) {
-        boolean succeeded = txn.compares().stream().allMatch(holds);
+        boolean succeeded = true;
+        for (int i = 0; succeeded && i < txn.compares().size(); i++) {
+            succeeded = holds.test(txn.compares().get(i));
+        }
         List<Operation> operations = succeeded ? txn.success() : txn.failure();
         List<TxnPlan> nested = new ArrayList<>();
         for (Operation operation : operations) {
@@ -58,15 +61,16 @@ record TxnPlan(boolean succeeded, List<Operation> operations, List<TxnPlan> nest
 
     /** Executes the path. {@code step} is never called with a nested transaction. */
     Result.TxnResult run(Function<Operation, Result.Answer> step, LongSupplier revision) {
-        List<Result.Answer> answers = new ArrayList<>(operations.size());
+        Result.Answer[] answers = new Result.Answer[operations.size()];
         int next = 0;
-        for (Operation operation : operations) {
-            answers.add(
+        for (int i = 0; i < answers.length; i++) {
+            Operation operation = operations.get(i);
+            answers[i] =
                     operation instanceof Txn
                             ? nested.get(next++).run(step, revision)
-                            : step.apply(operation));
+                            : step.apply(operation);
         }
-        return new Result.TxnResult(revision.getAsLong(), succeeded, List.copyOf(answers));
+        return new Result.TxnResult(revision.getAsLong(), succeeded, List.of(answers));
     }
 
     /** The oldest revision that the path reads, at most {@code current}. */

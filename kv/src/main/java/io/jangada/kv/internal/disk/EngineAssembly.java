@@ -73,7 +73,8 @@ public final class EngineAssembly implements AssemblyTarget {
     @Override
     public void add(KeyValue version) {
         StoredVersion replaced = last != null && last.key().equals(version.key()) ? last : null;
-        last = versionRecords.write(replaced, version, nextId++);
+        last = StoredVersion.of(version, nextId++, replaced != null);
+        versionRecords.write(replaced, last);
         if (version.modRevision() < firstLoggedRevision) {
             sizes.add(null, version);
         }

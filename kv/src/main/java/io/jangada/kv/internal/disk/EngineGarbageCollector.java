@@ -160,7 +160,7 @@ final class EngineGarbageCollector {
             if (reader.readHead(version).id() == version.id()) {
                 index.onCollect(version.key(), version.modRevision());
                 buffer.delete(Table.KEYS, Records.headKey(version.key()));
-                cache.update(version.key(), null);
+                cache.remove(version.key());
             }
         }
     }

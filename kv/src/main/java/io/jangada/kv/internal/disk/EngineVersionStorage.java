@@ -277,12 +277,16 @@ public final class EngineVersionStorage implements VersionStorage {
             index.add(pair.key(), pair.isTombstone() ? -1 : 1, pair.modRevision());
         }
         if (revisionChanges == 0) {
-            summaryKey = Position.startOf(pair.modRevision()).key();
+            summaryKey = Records.changeKey(pair.modRevision(), Records.SUMMARY_SLOT);
             buffer.reserve(Table.CHANGES, summaryKey);
         }
-        StoredVersion version = versionRecords.write(replaced, pair, nextId++);
-        // A large delete would otherwise fill the cache with tombstones.
-        cache.update(pair.key(), pair.isTombstone() ? null : version);
+        StoredVersion version = StoredVersion.of(pair, nextId++, replaced != null);
+        byte[] record = versionRecords.write(replaced, version);
+        if (pair.isTombstone()) {
+            cache.remove(pair.key()); // A large delete would otherwise fill it with tombstones.
+        } else {
+            cache.update(version, record);
+        }
         revisionChanges++;
         buffer.writeIfFull();
     }
@@ -332,14 +336,15 @@ public final class EngineVersionStorage implements VersionStorage {
      */
     public void commitBuffered(StoreState state, WriteBatch ownerWrites) {
         requireWritable();
-        for (WriteBatch.Write write : ownerWrites.writes()) {
-            if (write.table() != Table.METADATA || write.key().length == 0 || write.key()[0] == 0) {
+        for (int i = 0; i < ownerWrites.size(); i++) {
+            byte[] key = ownerWrites.key(i);
+            if (ownerWrites.table(i) != Table.METADATA || key.length == 0 || key[0] == 0) {
                 throw new IllegalArgumentException(
                         "the owner may write only METADATA keys that start with a non-zero byte");
             }
         }
-        for (WriteBatch.Write write : ownerWrites.writes()) {
-            setMetadata(write.key(), write.value());
+        for (int i = 0; i < ownerWrites.size(); i++) {
+            setMetadata(ownerWrites.key(i), ownerWrites.value(i));
         }
         changedLeases.forEach((id, lease) ->
                 setMetadata(Records.leaseKey(id), lease.map(Records::encode).orElse(null)));

@@ -1,5 +1,10 @@
 package io.jangada.kv.internal.disk;
 
+import io.jangada.kv.Key;
+import io.jangada.kv.internal.record.ApiAccess;
+import io.jangada.kv.internal.record.Records;
+import io.jangada.kv.internal.record.StoredVersion;
+
 import org.jspecify.annotations.Nullable;
 
 import java.lang.invoke.MethodHandles;
@@ -72,12 +77,19 @@ final class HeadBucket {
         return recordStart(at) + Byte.toUnsignedInt(heads[at + Character.BYTES]);
     }
 
-    byte[] record(int entry) {
+    /** Decodes an entry, which has {@code key}. */
+    StoredVersion head(int entry, Key key, Records records) {
         int at = 0;
         for (int skipped = 0; skipped < entry; skipped++) {
             at = next(at);
         }
-        return Arrays.copyOfRange(heads, recordStart(at), next(at));
+        byte[] value = values[entry];
+        return records.version(
+                key,
+                heads,
+                recordStart(at),
+                next(at),
+                value == null ? null : ApiAccess.get().value(value));
     }
 
     byte @Nullable [] value(int entry) {

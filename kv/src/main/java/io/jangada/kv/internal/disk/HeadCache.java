@@ -81,9 +81,7 @@ public final class HeadCache {
             return null;
         }
         bucket.markUsed(entry);
-        StoredVersion head = records.version(key, bucket.record(entry));
-        byte[] value = bucket.value(entry);
-        return value == null ? head : head.with(ApiAccess.get().value(value));
+        return bucket.head(entry, key, records);
     }
 
     /** The value of {@code version}, if it is cached. */
@@ -98,7 +96,8 @@ public final class HeadCache {
 
     /** Caches a version that was the newest at some time after the slot held {@code seen}. */
     void fill(int slot, HeadBucket seen, StoredVersion head) {
-        if (admits(head.key()) && replace(slot, seen, with(seen, head))) {
+        if (admits(head.key())
+                && replace(slot, seen, with(seen, head, Records.encode(head), Integer.MAX_VALUE))) {
             evict();
         }
     }
@@ -116,35 +115,36 @@ public final class HeadCache {
         return last != null && last.seen == bucket && last.key.equals(key);
     }
 
-    /**
-     * The writer calls this after it has changed the newest version of a key.
-     *
-     * @param head the new one; null to leave the key uncached
-     */
-    void update(Key key, @Nullable StoredVersion head) {
-        int slot = slotOf(key);
-        while (true) {
-            HeadBucket old = bucket(slot);
-            HeadBucket changed =
-                    head != null && admits(key)
-                            ? with(old, withoutLargeValue(head))
-                            : old.without(ApiAccess.get().bytes(key));
-            if (replace(slot, old, changed)) {
-                evict();
-                return;
-            }
+    /** The writer calls this after it has written a head, whose encoding is {@code record}. */
+    void update(StoredVersion head, byte[] record) {
+        if (!admits(head.key())) {
+            remove(head.key());
+            return;
         }
+        int slot = slotOf(head.key());
+        HeadBucket old;
+        do {
+            old = bucket(slot);
+        } while (!replace(slot, old, with(old, head, record, WRITTEN_VALUE_BYTES_MAX)));
+        evict();
     }
 
-    private static StoredVersion withoutLargeValue(StoredVersion head) {
-        return head.valueSize() > WRITTEN_VALUE_BYTES_MAX ? head.with(null) : head;
+    /** The writer calls this after it has changed a head that is not to be cached. */
+    void remove(Key key) {
+        int slot = slotOf(key);
+        HeadBucket old;
+        do {
+            old = bucket(slot);
+        } while (!replace(slot, old, old.without(ApiAccess.get().bytes(key))));
     }
 
-    private HeadBucket with(HeadBucket bucket, StoredVersion head) {
-        Value value = head.isInline() || !fits(head.valueSize()) ? null : head.value();
+    private HeadBucket with(
+            HeadBucket bucket, StoredVersion head, byte[] record, int valueBytesMax) {
+        int size = head.valueSize();
+        Value value = head.isInline() || size > valueBytesMax || !fits(size) ? null : head.value();
         return bucket.with(
                 ApiAccess.get().bytes(head.key()),
-                Records.encode(head),
+                record,
                 value == null ? null : ApiAccess.get().bytes(value));
     }
 

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 
 /**
  * A sorted map for one writer and any number of readers, without a lock. A key above all others is
@@ -131,6 +132,17 @@ final class BufferedTable {
             }
         }
         return -low - 1;
+    }
+
+    /** Visits the appended records in order, and then the others. Only the writer may call this. */
+    void forEach(BiConsumer<byte[], byte[]> action) {
+        for (int index = 0; index < count; index++) {
+            byte[] value = valueAt(index);
+            if (value != null) {
+                action.accept(keyAt(index), value);
+            }
+        }
+        inserted.forEach(action);
     }
 
     /**

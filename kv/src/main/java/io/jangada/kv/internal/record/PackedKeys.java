@@ -66,7 +66,7 @@ public final class PackedKeys implements VersionIndex {
     }
 
     private static List<StoredVersion> decode(byte[] block) {
-        RecordInput in = new RecordInput(block, IllegalStateException::new);
+        RecordInput in = new CorruptionLatch().input(block, "a block of a list");
         List<StoredVersion> versions = new ArrayList<>(BLOCK_SIZE);
         byte[] key = {};
         while (in.hasRemaining()) {

@@ -97,7 +97,7 @@ public final class PackedVersions {
     }
 
     private static List<Numbers> decode(byte[] block) {
-        RecordInput in = new RecordInput(block, IllegalStateException::new);
+        RecordInput in = new CorruptionLatch().input(block, "a block of a list");
         List<Numbers> versions = new ArrayList<>(BLOCK_SIZE);
         Numbers last = Numbers.ZERO;
         while (in.hasRemaining()) {

@@ -1,25 +1,31 @@
 package io.jangada.kv.internal.record;
 
 import java.util.Arrays;
-import java.util.function.Supplier;
 
 /** Reads what {@link RecordOutput} wrote, and never reads or allocates beyond the record. */
 public final class RecordInput {
 
     private final byte[] bytes;
-    private final Supplier<? extends RuntimeException> malformed;
+    private final int end;
+    private final CorruptionLatch corruption;
+    private final String name;
     private int position;
 
     /**
-     * @param malformed supplies what to throw for a record that cannot be decoded
+     * Reads the record that lies from {@code start} up to {@code end}.
+     *
+     * @param corruption learns of it, under {@code name}, if it cannot be decoded
      */
-    RecordInput(byte[] bytes, Supplier<? extends RuntimeException> malformed) {
+    RecordInput(byte[] bytes, int start, int end, CorruptionLatch corruption, String name) {
         this.bytes = bytes;
-        this.malformed = malformed;
+        this.position = start;
+        this.end = end;
+        this.corruption = corruption;
+        this.name = name;
     }
 
     int getByte() {
-        check(position < bytes.length);
+        check(position < end);
         return Byte.toUnsignedInt(bytes[position++]);
     }
 
@@ -56,13 +62,13 @@ public final class RecordInput {
     }
 
     byte[] getBytes(int count) {
-        check(count <= bytes.length - position);
+        check(count <= end - position);
         position += count;
         return Arrays.copyOfRange(bytes, position - count, position);
     }
 
     public boolean hasRemaining() {
-        return position < bytes.length;
+        return position < end;
     }
 
     /** Checks that the whole record was read. */
@@ -72,7 +78,7 @@ public final class RecordInput {
 
     void check(boolean wellFormed) {
         if (!wellFormed) {
-            throw malformed.get();
+            throw corruption.record(name + " cannot be decoded");
         }
     }
 }

@@ -1,13 +1,20 @@
 package io.jangada.kv.internal.record;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /** Builds a record or its key. {@link RecordInput} reads it. */
 public final class RecordOutput {
 
+    private static final VarHandle LONG =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private byte[] bytes;
     private int size;
 
+    /** With the exact {@code capacity}, {@link #toArray} copies nothing. */
     public RecordOutput(int capacity) {
         bytes = new byte[capacity];
     }
@@ -21,23 +28,29 @@ public final class RecordOutput {
     /** Writes 8 bytes, big-endian, so that keys sort by the number. */
     public RecordOutput putLong(long value) {
         reserve(Long.BYTES);
-        for (int shift = Long.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
-            bytes[size++] = (byte) (value >>> shift);
-        }
+        setLong(bytes, size, value);
+        size += Long.BYTES;
         return this;
+    }
+
+    /** Writes as {@link #putLong} does, into a key of fixed size. */
+    static void setLong(byte[] key, int offset, long value) {
+        LONG.set(key, offset, value);
     }
 
     /** Writes an unsigned LEB128 number. */
     public RecordOutput putVarint(long value) {
+        reserve(varintBytes(value));
         long rest = value;
         for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
-            putByte((int) rest | 0x80);
+            bytes[size++] = (byte) (rest | 0x80);
         }
-        return putByte((int) rest);
+        bytes[size++] = (byte) rest;
+        return this;
     }
 
-    static int varintBytes(int value) {
-        return Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(value | 1), 7);
+    static int varintBytes(long value) {
+        return (Long.SIZE + 6 - Long.numberOfLeadingZeros(value | 1)) / 7;
     }
 
     /** Writes a varint that is short for small numbers of either sign. */

@@ -1,5 +1,7 @@
 package io.jangada.kv.internal.record;
 
+import static io.jangada.kv.internal.record.RecordOutput.varintBytes;
+
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.Key;
@@ -28,7 +30,7 @@ public final class Records {
     public static final int INLINE_VALUE_BYTES_MAX = 64;
 
     /** In {@code CHANGES}, the slot of a revision's {@link Summary}. A change's slot is its id. */
-    static final long SUMMARY_SLOT = 0;
+    public static final long SUMMARY_SLOT = 0;
 
     /** In {@code CHANGES}, the first slot of the copies that give a restored revision its order. */
     public static final long FIRST_COPY_SLOT = 1L << 62;
@@ -50,7 +52,7 @@ public final class Records {
     private static final int HAS_PREVIOUS = 1;
     private static final int HAS_LEASE = 2;
 
-    /** Enough for the numbers of most versions. */
+    /** Enough for the numbers of most leases. */
     private static final int NUMBERS_BYTES = 32;
 
     /** A key of {@code CHANGES}. */
@@ -77,7 +79,7 @@ public final class Records {
         }
 
         public byte[] key() {
-            return new RecordOutput(2 * Long.BYTES).putLong(revision).putLong(slot).toArray();
+            return changeKey(revision, slot);
         }
 
         @Override
@@ -114,10 +116,10 @@ public final class Records {
     }
 
     public static byte[] headKey(Key key) {
-        return new RecordOutput(1 + key.size())
-                .putByte(HEAD)
-                .putBytes(ApiAccess.get().bytes(key))
-                .toArray();
+        byte[] headKey = new byte[1 + key.size()];
+        headKey[0] = HEAD;
+        System.arraycopy(ApiAccess.get().bytes(key), 0, headKey, 1, key.size());
+        return headKey;
     }
 
     public static Key keyOfHead(byte[] headKey) {
@@ -126,8 +128,7 @@ public final class Records {
 
     /** The key of the version that the one with this revision and id replaced. */
     public static byte[] historyKey(Key key, long revision, long id) {
-        return new RecordOutput(
-                        1 + RecordOutput.varintBytes(key.size()) + key.size() + 2 * Long.BYTES)
+        return new RecordOutput(1 + varintBytes(key.size()) + key.size() + 2 * Long.BYTES)
                 .putByte(HISTORY)
                 .putVarint(key.size())
                 .putBytes(ApiAccess.get().bytes(key))
@@ -163,7 +164,17 @@ public final class Records {
     }
 
     public static byte[] valueKey(long id) {
-        return new RecordOutput(Long.BYTES).putLong(id).toArray();
+        byte[] key = new byte[Long.BYTES];
+        RecordOutput.setLong(key, 0, id);
+        return key;
+    }
+
+    /** The key of the {@link Position} with these numbers. */
+    public static byte[] changeKey(long revision, long slot) {
+        byte[] key = new byte[2 * Long.BYTES];
+        RecordOutput.setLong(key, 0, revision);
+        RecordOutput.setLong(key, Long.BYTES, slot);
+        return key;
     }
 
     public static byte[] leaseKey(long id) {
@@ -185,12 +196,7 @@ public final class Records {
     }
 
     public static byte[] encode(StoredVersion version) {
-        RecordOutput out = new RecordOutput(NUMBERS_BYTES);
-        write(out, version);
-        return out.toArray();
-    }
-
-    private static void write(RecordOutput out, StoredVersion version) {
+        RecordOutput out = new RecordOutput(encodedBytes(version));
         out.putByte(
                         (version.hasPrevious() ? HAS_PREVIOUS : 0)
                                 | (version.lease() == 0 ? 0 : HAS_LEASE))
@@ -207,16 +213,39 @@ public final class Records {
         if (version.isInline()) {
             out.putBytes(ApiAccess.get().bytes(requireNonNull(version.value())));
         }
+        return out.toArray();
+    }
+
+    private static int encodedBytes(StoredVersion version) {
+        return 1
+                + varintBytes(version.id())
+                + varintBytes(version.modRevision())
+                + varintBytes(version.version())
+                + (version.isTombstone()
+                        ? 0
+                        : varintBytes(version.modRevision() - version.createRevision())
+                                + varintBytes(version.valueSize()))
+                + (version.lease() == 0 ? 0 : Long.BYTES)
+                + (version.isInline() ? version.valueSize() : 0);
     }
 
     public StoredVersion version(Key key, byte[] record) {
-        RecordInput in = corruption.input(record, "a version of a key");
-        StoredVersion version = readVersion(in, key);
+        return version(key, record, 0, record.length, null);
+    }
+
+    /**
+     * Decodes the version that lies in {@code bytes} from {@code start} up to {@code end}.
+     *
+     * @param value its value, if the caller has it and the record does not
+     */
+    public StoredVersion version(Key key, byte[] bytes, int start, int end, @Nullable Value value) {
+        RecordInput in = new RecordInput(bytes, start, end, corruption, "a version of a key");
+        StoredVersion version = readVersion(in, key, value);
         in.end();
         return version;
     }
 
-    private static StoredVersion readVersion(RecordInput in, Key key) {
+    private static StoredVersion readVersion(RecordInput in, Key key, @Nullable Value loaded) {
         int flags = in.getByte();
         long id = in.getVarint();
         long mod = in.getVarint();
@@ -228,7 +257,7 @@ public final class Records {
         long create = version == 0 ? 0 : mod - in.getVarint();
         int size = version == 0 ? 0 : in.getSize();
         long lease = (flags & HAS_LEASE) == 0 ? 0 : in.getLong();
-        Value value = null;
+        Value value = loaded;
         if (size <= INLINE_VALUE_BYTES_MAX) {
             value = size == 0 ? Value.EMPTY : ApiAccess.get().value(in.getBytes(size));
         }
@@ -236,26 +265,40 @@ public final class Records {
                 key, id, create, mod, version, lease, size, (flags & HAS_PREVIOUS) != 0, value);
     }
 
-    static byte[] encode(Change change) {
-        StoredVersion version = change.version;
-        RecordOutput out =
-                new RecordOutput(version.key().size() + NUMBERS_BYTES + INLINE_VALUE_BYTES_MAX);
-        write(
-                out.putVarint(version.key().size()).putBytes(ApiAccess.get().bytes(version.key())),
-                version);
-        StoredVersion replaced = change.replaced;
-        if (replaced != null) {
-            out.putVarint(version.id() - replaced.id())
-                    .putVarint(version.modRevision() - replaced.modRevision())
-                    .putVarint(replaced.isTombstone() ? 0 : replaced.valueSize() + 1L);
+    /**
+     * Encodes a {@link Change}.
+     *
+     * @param head the encoding of {@code version}
+     */
+    static byte[] encodeChange(
+            StoredVersion version, byte[] head, @Nullable StoredVersion replaced) {
+        byte[] key = ApiAccess.get().bytes(version.key());
+        int bytes = varintBytes(key.length) + key.length + head.length;
+        if (replaced == null) {
+            return new RecordOutput(bytes)
+                    .putVarint(key.length)
+                    .putBytes(key)
+                    .putBytes(head)
+                    .toArray();
         }
-        return out.toArray();
+        long ids = version.id() - replaced.id();
+        long revisions = version.modRevision() - replaced.modRevision();
+        long size = replaced.isTombstone() ? 0 : replaced.valueSize() + 1L;
+        return new RecordOutput(
+                        bytes + varintBytes(ids) + varintBytes(revisions) + varintBytes(size))
+                .putVarint(key.length)
+                .putBytes(key)
+                .putBytes(head)
+                .putVarint(ids)
+                .putVarint(revisions)
+                .putVarint(size)
+                .toArray();
     }
 
     public Change change(Position position, byte[] record) {
         RecordInput in = corruption.input(record, "a change");
         Key key = ApiAccess.get().key(in.getBytes(in.getSize()));
-        StoredVersion version = readVersion(in, key);
+        StoredVersion version = readVersion(in, key, null);
         in.check(version.modRevision() == position.revision);
         in.check(version.id() == position.slot || position.isCopy());
         StoredVersion replaced = null;
@@ -280,7 +323,8 @@ public final class Records {
     }
 
     public static byte[] encode(Summary summary) {
-        return new RecordOutput(2 * Long.BYTES)
+        return new RecordOutput(
+                        varintBytes(summary.changes) + varintBytes(summary.discardedBytes) + 1)
                 .putVarint(summary.changes)
                 .putVarint(summary.discardedBytes)
                 .putByte(summary.reordered ? 1 : 0)

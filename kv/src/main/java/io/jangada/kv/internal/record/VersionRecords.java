@@ -1,7 +1,8 @@
 package io.jangada.kv.internal.record;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.kv.Key;
-import io.jangada.kv.KeyValue;
 import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.internal.record.Records.Change;
@@ -20,23 +21,29 @@ public final class VersionRecords {
         this.buffer = buffer;
     }
 
-    /** Makes {@code pair} the newest version of its key, in place of {@code replaced}. */
-    public StoredVersion write(@Nullable StoredVersion replaced, KeyValue pair, long id) {
-        StoredVersion version = StoredVersion.of(pair, id, replaced != null);
+    /**
+     * Makes {@code version} the head of its key in place of {@code replaced}, and returns its
+     * record.
+     */
+    public byte[] write(@Nullable StoredVersion replaced, StoredVersion version) {
+        byte[] head = Records.encode(version);
         if (!version.isInline()) {
-            buffer.put(Table.VALUES, Records.valueKey(id), ApiAccess.get().bytes(pair.value()));
+            buffer.put(
+                    Table.VALUES,
+                    Records.valueKey(version.id()),
+                    ApiAccess.get().bytes(requireNonNull(version.value())));
         }
         buffer.put(
                 Table.CHANGES,
-                Position.of(version).key(),
-                Records.encode(new Change(version, replaced)));
+                Records.changeKey(version.modRevision(), version.id()),
+                Records.encodeChange(version, head, replaced));
         if (replaced != null) {
             // Before the head, as a reader that sees the new head looks for this record.
             buffer.put(Table.KEYS, Records.historyKey(version), Records.encode(replaced));
         }
-        buffer.put(Table.KEYS, Records.headKey(pair.key()), Records.encode(version));
-        moveKey(pair.key(), replaced == null ? 0 : replaced.lease(), pair.lease());
-        return version;
+        buffer.put(Table.KEYS, Records.headKey(version.key()), head);
+        moveKey(version.key(), replaced == null ? 0 : replaced.lease(), version.lease());
+        return head;
     }
 
     /** Moves a key from one lease to another; 0 means no lease. */

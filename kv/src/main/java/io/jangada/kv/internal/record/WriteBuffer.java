@@ -35,6 +35,7 @@ public final class WriteBuffer {
     private volatile Contents contents =
             new Contents(TABLES.stream().map(ignored -> new BufferedTable(0)).toList(), null);
     private long bytes;
+    private int writes;
 
     /**
      * @param storedChangesEnd all changes from this key on are in {@code tables}; null if unknown
@@ -82,6 +83,7 @@ public final class WriteBuffer {
 
     public void put(Table table, byte[] key, byte[] value) {
         of(table).put(key, value);
+        writes++;
         bytes += RECORD_OVERHEAD + (long) key.length + value.length;
     }
 
@@ -115,20 +117,21 @@ public final class WriteBuffer {
         if (bytes == 0) {
             return;
         }
-        WriteBatch batch = new WriteBatch();
+        WriteBatch batch = new WriteBatch(writes);
         for (Table table : TABLES) {
-            BufferedTable.Cursor records = of(table).cursor(new byte[0], null);
-            while (records.advance()) {
-                if (isDeleted(records.value())) {
-                    batch.delete(table, records.key());
-                } else {
-                    batch.put(table, records.key(), records.value());
-                }
-            }
+            of(table)
+                    .forEach((key, value) -> {
+                        if (isDeleted(value)) {
+                            batch.delete(table, key);
+                        } else {
+                            batch.put(table, key, value);
+                        }
+                    });
         }
         engine.write(batch);
         contents = contents.afterWrite();
         bytes = 0;
+        writes = 0;
     }
 
     @SuppressWarnings("ReferenceEquality")

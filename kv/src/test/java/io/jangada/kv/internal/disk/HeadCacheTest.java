@@ -27,6 +27,10 @@ final class HeadCacheTest {
                 new KeyValue(key, 2, 2, 1, Value.of("v".repeat(valueSize)), 0), id, false);
     }
 
+    private static void update(HeadCache target, StoredVersion head) {
+        target.update(head, Records.encode(head));
+    }
+
     private @Nullable StoredVersion cached(Key key) {
         return cache.head(cache.bucket(cache.slotOf(key)), key);
     }
@@ -35,7 +39,7 @@ final class HeadCacheTest {
     void staysWithinItsCapacity() {
         for (int i = 1; i < 2_000; i++) {
             Key key = Key.of("k" + i);
-            cache.update(key, head(key, i, i));
+            update(cache, head(key, i, i));
             assertThat(cache.bytes()).isLessThanOrEqualTo(CAPACITY);
         }
         assertThat(cache.bytes()).isGreaterThan(CAPACITY / 2);
@@ -44,7 +48,7 @@ final class HeadCacheTest {
     @Test
     void keepsEveryKeyWhileAllFit() {
         List<Key> keys = IntStream.range(0, 200).mapToObj(i -> Key.of("k" + i)).toList();
-        keys.forEach(key -> cache.update(key, head(key, 1, 100)));
+        keys.forEach(key -> update(cache, head(key, 1, 100)));
 
         assertThat(keys).allMatch(key -> cached(key) != null);
     }
@@ -52,7 +56,7 @@ final class HeadCacheTest {
     @Test
     void evictsValuesBeforeHeads() {
         List<Key> keys = IntStream.range(0, 800).mapToObj(i -> Key.of("k" + i)).toList();
-        keys.forEach(key -> cache.update(key, head(key, 1, 1_000)));
+        keys.forEach(key -> update(cache, head(key, 1, 1_000)));
 
         assertThat(keys).allMatch(key -> cached(key) != null);
     }
@@ -61,12 +65,12 @@ final class HeadCacheTest {
     void headsLeaveRoomForValues() {
         for (int i = 0; i < 2_000; i++) {
             Key key = Key.of("k".repeat(100) + i);
-            cache.update(key, head(key, 1, 1));
+            update(cache, head(key, 1, 1));
             assertThat(cache.bytes()).isLessThanOrEqualTo(CAPACITY);
         }
         List<StoredVersion> heads =
                 IntStream.range(0, 20).mapToObj(i -> head(Key.of("k" + i), 1, 1_000)).toList();
-        heads.forEach(head -> cache.update(head.key(), head));
+        heads.forEach(head -> update(cache, head));
 
         assertThat(heads).filteredOn(head -> cache.value(head) != null).hasSizeGreaterThan(10);
     }
@@ -82,7 +86,7 @@ final class HeadCacheTest {
                             new KeyValue(key, 2, Long.MAX_VALUE, Long.MAX_VALUE, inline, -1),
                             Long.MAX_VALUE,
                             true);
-            large.update(key, head);
+            update(large, head);
 
             assertThat(large.head(large.bucket(large.slotOf(key)), key))
                     .isEqualTo(key.equals(longest) ? head : null);
@@ -98,27 +102,27 @@ final class HeadCacheTest {
                         .limit(HeadBucket.ENTRIES_MAX + 1)
                         .toList();
         long emptyBytes = cache.bytes();
-        keys.forEach(key -> cache.update(key, head(key, 1, 1)));
+        keys.forEach(key -> update(cache, head(key, 1, 1)));
         assertThat(keys).filteredOn(key -> cached(key) == null).containsExactly(keys.getFirst());
 
-        keys.forEach(key -> cache.update(key, null));
+        keys.forEach(key -> cache.remove(key));
         assertThat(keys).allMatch(key -> cached(key) == null);
         assertThat(cache.bytes()).isEqualTo(emptyBytes);
     }
 
     @Test
     void keepsAKeyThatIsReadWhileOthersPassThrough() {
-        cache.update(KEY, head(KEY, 1, 100));
+        update(cache, head(KEY, 1, 100));
         for (int i = 0; i < 1_000; i++) {
             assertThat(cached(KEY)).isEqualTo(head(KEY, 1, 100));
             Key other = Key.of("k" + i);
-            cache.update(other, head(other, 1, 1_000));
+            update(cache, head(other, 1, 1_000));
         }
     }
 
     @Test
     void keepsALargeVersionWithoutItsValue() {
-        cache.update(KEY, head(KEY, 1, CAPACITY / 4));
+        update(cache, head(KEY, 1, CAPACITY / 4));
 
         assertThat(cached(KEY)).isEqualTo(head(KEY, 1, CAPACITY / 4).with(null));
     }
@@ -130,10 +134,10 @@ final class HeadCacheTest {
         StoredVersion large = head(KEY, 2, HeadCache.WRITTEN_VALUE_BYTES_MAX + 1);
         int slot = roomy.slotOf(KEY);
 
-        roomy.update(KEY, small);
+        update(roomy, small);
         assertThat(roomy.value(small)).isEqualTo(small.value());
 
-        roomy.update(KEY, large);
+        update(roomy, large);
         assertThat(roomy.head(roomy.bucket(slot), KEY)).isEqualTo(large.with(null));
 
         roomy.fill(slot, roomy.bucket(slot), large);
@@ -145,7 +149,7 @@ final class HeadCacheTest {
         int slot = cache.slotOf(KEY);
         for (int round = 0; round < 2; round++) { // from an unused slot, then from an emptied one
             HeadBucket seen = cache.bucket(slot);
-            cache.update(KEY, null);
+            cache.remove(KEY);
             cache.fill(slot, seen, head(KEY, 1, 1));
             assertThat(cached(KEY)).isNull();
         }

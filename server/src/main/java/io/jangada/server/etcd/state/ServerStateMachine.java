@@ -86,6 +86,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private volatile long attributesBytes;
 
     private final WriteBudgets budgets;
+    private final ResultBudget noResult = ResultBudget.none();
     private final Supplier<ActiveStore> active;
     private final CompactionProgress compactions = new CompactionProgress();
     private volatile boolean compactionAwaitsWatches;
@@ -246,7 +247,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
     @Override
     public void applyWithoutResult(long index, Bytes command) {
-        Result _ = apply(index, command, ResultBudget.none());
+        Result _ = apply(index, command, noResult);
     }
 
     private Result apply(long index, Bytes command, ResultBudget budget) {
