@@ -59,7 +59,34 @@ final class PageValuesTest {
             assertThat(batch).isEqualTo(pairs.subList(7, 17));
             assertThat(pairs.read(3, 0)).containsExactly(pairs.get(3));
             assertThat(pairs.read(498, Long.MAX_VALUE)).hasSize(2);
-            assertThat(pairs.heapBytes()).isBetween(500L * 256, 256L << 10);
+            assertThat(pairs.heapBytes()).isLessThan(500L * 100);
+        }
+    }
+
+    @Test
+    void listThatOutgrowsTheHeapForItsKeysKeepsItsNumbers() {
+        List<KeyValue> expected = StoreFixtures.read(store, ALL).kvs();
+        Result result = store.range(ALL, ResultBudget.unlimited().streamAbove(36_000));
+
+        try (StoredPairs pairs = (StoredPairs) ((Result.RangeResult) result).kvs()) {
+            assertThat(pairs.heapBytes()).isLessThan(500L * 24);
+            assertThat(pairs.scanBytes()).isZero();
+            assertThat(pairs.read(0, Long.MAX_VALUE)).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void packedKeysKeepShortValuesAndFindLongOnes() {
+        for (int size = 0; size < 100; size++) {
+            StoreFixtures.apply(store, StoreFixtures.put("k" + (200 + size), "v".repeat(size)));
+        }
+        List<KeyValue> expected = StoreFixtures.read(store, ALL).kvs();
+        Result result = store.range(ALL, ResultBudget.unlimited().streamAbove(100_000));
+        engine.calls.clear();
+
+        try (StoredPairs pairs = (StoredPairs) ((Result.RangeResult) result).kvs()) {
+            assertThat(pairs.read(0, Long.MAX_VALUE)).isEqualTo(expected);
+            assertThat(engine.calls).hasSize(400).containsOnly("get VALUES");
         }
     }
 

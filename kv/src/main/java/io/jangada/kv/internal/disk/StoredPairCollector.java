@@ -37,8 +37,14 @@ final class StoredPairCollector implements PairCollector {
     /** The scan that finds the versions; null if they come from elsewhere. */
     private final @Nullable RangeScan scan;
 
+    /** The heap in which a streamed list keeps its keys, which saves a second scan. */
+    private final long keyBytesMax;
+
+    /** Whether the budget's owner grants that heap instead. */
+    private final boolean asksForKeyBytes;
+
     /** Whether the versions move to {@link #keys} once the result is streamed. */
-    private final boolean packsKeys;
+    private boolean packsKeys;
 
     /** Both are null once the versions are only counted. */
     private @Nullable VersionList list;
@@ -65,11 +71,11 @@ final class StoredPairCollector implements PairCollector {
         this.budget = budget;
         this.keysOnly = keysOnly;
         this.scan = scan;
-        this.packsKeys =
-                keysOnly
-                        && scan != null
-                        && !scan.range().span().isSingleKey()
-                        && budget.mayKeepKeys();
+        boolean scans = scan != null && !scan.range().span().isSingleKey();
+        this.keyBytesMax =
+                scans ? Math.min(budget.freeKeyBytes(), reader.memory().readAheadBytes()) : 0;
+        this.asksForKeyBytes = scans && keysOnly && budget.mayKeepKeys();
+        this.packsKeys = asksForKeyBytes || keyBytesMax > 0;
         this.counted = new PairSizes(keysOnly);
         this.candidates = new PairSizes(keysOnly);
         this.list = new VersionList(reader);
@@ -82,32 +88,38 @@ final class StoredPairCollector implements PairCollector {
             pack((StoredVersion) version);
         } else if (scan != null && budget.isRescanning()) {
             list = null;
-        }
-        if (list != null) {
-            list.add((StoredVersion) version, budget.isStreaming() && !keepsKeys(list));
+        } else if (list != null) {
+            list.add((StoredVersion) version, budget.isStreaming());
         }
     }
 
     private void pack(StoredVersion version) {
-        if (list != null) {
-            keys = new PackedKeys();
-            for (int index = 0; index < list.size(); index++) {
-                keys.add(list.version(index));
-            }
-            list = null;
+        PackedKeys packed = keys == null ? packList() : keys;
+        packed.add(version);
+        if (asksForKeyBytes
+                ? budget.tryKeepKeys(packed.heapBytes())
+                : packed.heapBytes() <= keyBytesMax && !budget.isRescanning()) {
+            keys = packed;
+            return;
         }
-        if (keys != null) {
-            keys.add(version);
-            keys = budget.tryKeepKeys(keys.heapBytes()) ? keys : null;
+        packsKeys = false;
+        keys = null;
+        if (!asksForKeyBytes && !budget.isRescanning()) {
+            list = new VersionList(reader);
+            for (int index = 0; index < packed.size(); index++) {
+                list.add(packed.version(index), true);
+            }
         }
     }
 
-    /** The first list of a read keeps as many keys as a page has, which saves a lookup for each. */
-    private boolean keepsKeys(VersionList versions) {
-        return scan != null
-                && !scan.range().span().isSingleKey()
-                && budget.isOnlyListOfRead(count())
-                && versions.holdsAtMost(reader.memory().readAheadBytes());
+    private PackedKeys packList() {
+        VersionList held = requireNonNull(list);
+        PackedKeys packed = new PackedKeys(!asksForKeyBytes);
+        for (int index = 0; index < held.size(); index++) {
+            packed.add(held.version(index));
+        }
+        list = null;
+        return packed;
     }
 
     private int count() {
@@ -216,7 +228,7 @@ final class StoredPairCollector implements PairCollector {
         if (list == null) {
             return new RescannedVersions(pages(pinned), count(), pinned, pin);
         }
-        boolean keepsKeys = keepsKeys(list);
+        boolean keepsKeys = list.holdsAtMost(keyBytesMax);
         VersionList kept = list.through(pinned, keepsKeys);
         return !keepsKeys && scan != null && scan.yieldsAdjacentKeys()
                 ? new AdjacentVersions(kept, scan, pinned)

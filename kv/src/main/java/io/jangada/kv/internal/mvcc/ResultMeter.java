@@ -236,11 +236,11 @@ public final class ResultMeter {
     }
 
     /**
-     * Whether a result outside a command has only these pairs, and no more than fit its inline size
-     * without values.
+     * The heap that a list which starts now may take for its keys without asking: the inline size
+     * for the first list of a read, and otherwise 0.
      */
-    public boolean isOnlyListOfRead(long pairs) {
-        return !forCommand && keys == pairs && pairs * SizeAccounting.OVERHEAD <= inlineBytes;
+    public long freeKeyBytes() {
+        return !forCommand && keys == 0 ? inlineBytes : 0;
     }
 
     public void addPin(RevisionPin pin) {

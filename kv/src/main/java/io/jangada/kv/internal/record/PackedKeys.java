@@ -1,5 +1,8 @@
 package io.jangada.kv.internal.record;
 
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.kv.Value;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.record.PackedVersions.Numbers;
 
@@ -11,8 +14,8 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The live versions of a list without values. Within a block, a key omits the prefix that it shares
- * with the key before. One thread appends, and any thread may read once it has finished.
+ * The live versions of a list, with their keys. Within a block, a key omits the prefix that it
+ * shares with the key before. One thread appends, and any thread may read once it has finished.
  */
 public final class PackedKeys implements VersionIndex {
     private static final int BLOCK_SIZE = 32;
@@ -25,6 +28,7 @@ public final class PackedKeys implements VersionIndex {
 
     private record Block(int number, List<StoredVersion> versions) {}
 
+    private final boolean findsValues;
     private final List<byte[]> blocks = new ArrayList<>();
 
     /** The versions after the last whole block. */
@@ -35,6 +39,14 @@ public final class PackedKeys implements VersionIndex {
 
     /** The block that was read last, as most reads are sequential. */
     private volatile @Nullable Block decoded;
+
+    /**
+     * @param findsValues whether to keep what loading a value takes: its id and size, or the value
+     *     itself if it is inline
+     */
+    public PackedKeys(boolean findsValues) {
+        this.findsValues = findsValues;
+    }
 
     /** The keys must ascend. */
     public void add(StoredVersion version) {
@@ -47,7 +59,7 @@ public final class PackedKeys implements VersionIndex {
         }
     }
 
-    private static byte[] encode(List<StoredVersion> versions) {
+    private byte[] encode(List<StoredVersion> versions) {
         RecordOutput out = new RecordOutput(32 * BLOCK_SIZE);
         byte[] last = {};
         for (StoredVersion each : versions) {
@@ -60,12 +72,18 @@ public final class PackedKeys implements VersionIndex {
                     .putVarint(each.modRevision() - each.createRevision())
                     .putVarint(each.version())
                     .putVarint(each.lease());
+            if (findsValues) {
+                out.putVarint(each.id()).putVarint(each.valueSize());
+                if (each.isInline()) {
+                    out.putBytes(ApiAccess.get().bytes(requireNonNull(each.value())));
+                }
+            }
             last = key;
         }
         return out.toArray();
     }
 
-    private static List<StoredVersion> decode(byte[] block) {
+    private List<StoredVersion> decode(byte[] block) {
         RecordInput in = new CorruptionLatch().input(block, "a block of a list");
         List<StoredVersion> versions = new ArrayList<>(BLOCK_SIZE);
         byte[] key = {};
@@ -75,17 +93,26 @@ public final class PackedKeys implements VersionIndex {
             key = Arrays.copyOf(key, shared + rest.length);
             System.arraycopy(rest, 0, key, shared, rest.length);
             long mod = in.getVarint();
+            long create = mod - in.getVarint();
+            long version = in.getVarint();
+            long lease = in.getVarint();
+            long id = findsValues ? in.getVarint() : 0;
+            int size = findsValues ? in.getSize() : 0;
+            Value inline =
+                    findsValues && size <= Records.INLINE_VALUE_BYTES_MAX
+                            ? ApiAccess.get().value(in.getBytes(size))
+                            : null;
             versions.add(
                     new StoredVersion(
                             ApiAccess.get().key(key),
-                            0,
-                            mod - in.getVarint(),
+                            id,
+                            create,
                             mod,
-                            in.getVarint(),
-                            in.getVarint(),
-                            0,
+                            version,
+                            lease,
+                            size,
                             false,
-                            null));
+                            inline));
         }
         return versions;
     }
@@ -100,7 +127,6 @@ public final class PackedKeys implements VersionIndex {
         return Numbers.of(version(index));
     }
 
-    /** The version may lack its id and its value's size, so its value cannot be read. */
     @Override
     public StoredVersion version(int index) {
         int number = Objects.checkIndex(index, size()) / BLOCK_SIZE;
