@@ -25,6 +25,7 @@ import io.jangada.kv.internal.record.StoredVersion;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -39,6 +40,9 @@ public final class EngineVersionReader implements VersionReader {
 
     /** The pin that protects what is read, if another thread may close it. */
     private final @Nullable RevisionPin pin;
+
+    /** A version whose value is in the engine, and its place in a list. */
+    private record Unread(int index, StoredVersion version) {}
 
     public EngineVersionReader(
             EngineVersionStorage storage,
@@ -166,22 +170,24 @@ public final class EngineVersionReader implements VersionReader {
             return VersionReader.super.loadAll(versions, keysOnly);
         }
         KeyValue[] pairs = new KeyValue[versions.size()];
-        List<byte[]> keys = new ArrayList<>(pairs.length);
+        List<Unread> unread = new ArrayList<>(pairs.length);
         for (int i = 0; i < pairs.length; i++) {
             StoredVersion version = (StoredVersion) versions.get(i);
             Value known = version.value() != null ? version.value() : cache.value(version);
             if (known != null) {
                 pairs[i] = KeyVersion.withValue(version, known);
             } else {
-                keys.add(Records.valueKey(version.id()));
+                unread.add(new Unread(i, version));
             }
         }
+        // In the order of their records, more lookups in a row share a file or a block.
+        unread.sort(Comparator.comparingLong(each -> each.version.id()));
+        List<byte[]> keys = new ArrayList<>(unread.size());
+        unread.forEach(each -> keys.add(Records.valueKey(each.version.id())));
         Iterator<byte @Nullable []> values = engine.getAll(Table.VALUES, keys).iterator();
-        for (int i = 0; i < pairs.length; i++) {
-            if (pairs[i] == null) {
-                StoredVersion version = (StoredVersion) versions.get(i);
-                pairs[i] = KeyVersion.withValue(version, checkedValue(version, values.next()));
-            }
+        for (Unread each : unread) {
+            pairs[each.index] =
+                    KeyVersion.withValue(each.version, checkedValue(each.version, values.next()));
         }
         return List.of(pairs);
     }
