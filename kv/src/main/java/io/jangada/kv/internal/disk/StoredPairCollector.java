@@ -19,7 +19,6 @@ import io.jangada.kv.internal.record.VersionIndex;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
@@ -83,7 +82,7 @@ final class StoredPairCollector implements PairCollector {
 
     @Override
     public void add(KeyVersion version) {
-        counted.add(Numbers.of((StoredVersion) version));
+        counted.add((StoredVersion) version);
         if (packsKeys && budget.isStreaming()) {
             pack((StoredVersion) version);
         } else if (scan != null && budget.isRescanning()) {
@@ -128,7 +127,7 @@ final class StoredPairCollector implements PairCollector {
 
     @Override
     public void addCandidate(KeyVersion version) {
-        candidates.add(Numbers.of((StoredVersion) version));
+        candidates.add((StoredVersion) version);
         int limit = Ranges.keysMax(requireNonNull(scan).range());
         long pairs = Math.min(candidates.count(), limit);
         if (list != null && budget.hasRoomToSort(pairs)) {
@@ -236,11 +235,6 @@ final class StoredPairCollector implements PairCollector {
     }
 
     private List<KeyValue> loadAll() {
-        VersionList versions = requireNonNull(list);
-        List<StoredVersion> all = new ArrayList<>(count());
-        while (all.size() < count()) {
-            all.add(versions.version(all.size()));
-        }
-        return reader.loadAll(all, keysOnly);
+        return reader.loadAll(requireNonNull(list).first(count()), keysOnly);
     }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * A sortable list of an engine's versions. It holds their keys while they are few, and only their
@@ -27,7 +28,7 @@ final class VersionList implements VersionIndex {
     private final long sortBytes;
 
     /** The versions until they are packed, and their cost without values. */
-    private final List<StoredVersion> held = new ArrayList<>();
+    private final List<StoredVersion> held = new ArrayList<>(1);
 
     private long heldBytes;
     private @Nullable PackedVersions packed;
@@ -109,6 +110,13 @@ final class VersionList implements VersionIndex {
             throw reader.missing("the matching change of revision " + numbers.modRevision());
         }
         return version;
+    }
+
+    /** The first {@code count} versions, with their keys. */
+    List<StoredVersion> first(int count) {
+        return packed == null && count == held.size()
+                ? held
+                : IntStream.range(0, count).mapToObj(this::version).toList();
     }
 
     @Override

@@ -22,18 +22,31 @@ public final class PairSizes {
     }
 
     public void add(Numbers pair) {
-        int valueSize = keysOnly ? 0 : pair.valueSize();
-        int encoded =
-                fieldBytes(pair.keySize())
-                        + pair.keySize()
-                        + fieldBytes(pair.createRevision())
+        add(
+                pair.keySize(),
+                pair.valueSize(),
+                fieldBytes(pair.createRevision())
                         + fieldBytes(pair.modRevision())
                         + fieldBytes(pair.version())
-                        + fieldBytes(valueSize)
-                        + valueSize
-                        + fieldBytes(pair.lease());
+                        + fieldBytes(pair.lease()));
+    }
+
+    public void add(StoredVersion pair) {
+        add(
+                pair.key().size(),
+                pair.valueSize(),
+                fieldBytes(pair.createRevision())
+                        + fieldBytes(pair.modRevision())
+                        + fieldBytes(pair.version())
+                        + fieldBytes(pair.lease()));
+    }
+
+    private void add(int keySize, int storedValueSize, int numbersBytes) {
+        int valueSize = keysOnly ? 0 : storedValueSize;
+        int encoded =
+                fieldBytes(keySize) + keySize + fieldBytes(valueSize) + valueSize + numbersBytes;
         count++;
-        bytes += SizeAccounting.OVERHEAD + pair.keySize() + valueSize;
+        bytes += SizeAccounting.OVERHEAD + keySize + valueSize;
         encodedBytes += fieldBytes(encoded) + (long) encoded;
         largestEncodedBytes = Math.max(largestEncodedBytes, encoded);
     }
