@@ -74,6 +74,9 @@ public final class EngineVersionStorage implements VersionStorage {
     private long nextId;
     private long revisionChanges;
 
+    /** The key of the current revision's summary, which sorts before its changes. */
+    private byte[] summaryKey = {};
+
     /** Stays set if a command or a commit throws, so that half of one is never committed. */
     private boolean writing;
 
@@ -273,9 +276,17 @@ public final class EngineVersionStorage implements VersionStorage {
         if (pair.isTombstone() != (replaced == null || replaced.isTombstone())) {
             index.add(pair.key(), pair.isTombstone() ? -1 : 1, pair.modRevision());
         }
-        StoredVersion version = versionRecords.write(replaced, pair, nextId++);
-        // A large delete would otherwise fill the cache with tombstones.
-        cache.update(pair.key(), pair.isTombstone() ? null : version);
+        if (revisionChanges == 0) {
+            summaryKey = Records.changeKey(pair.modRevision(), Records.SUMMARY_SLOT);
+            buffer.reserve(Table.CHANGES, summaryKey);
+        }
+        StoredVersion version = StoredVersion.of(pair, nextId++, replaced != null);
+        byte[] record = versionRecords.write(replaced, version);
+        if (pair.isTombstone()) {
+            cache.remove(pair.key()); // A large delete would otherwise fill it with tombstones.
+        } else {
+            cache.update(version, record);
+        }
         revisionChanges++;
         buffer.writeIfFull();
     }
@@ -284,7 +295,7 @@ public final class EngineVersionStorage implements VersionStorage {
     public void endRevision(long revision, long discardedBytes) {
         buffer.put(
                 Table.CHANGES,
-                Position.startOf(revision).key(),
+                summaryKey,
                 Records.encode(new Records.Summary(revisionChanges, discardedBytes, false)));
         revisionChanges = 0;
         completedRevision = revision;
@@ -325,14 +336,15 @@ public final class EngineVersionStorage implements VersionStorage {
      */
     public void commitBuffered(StoreState state, WriteBatch ownerWrites) {
         requireWritable();
-        for (WriteBatch.Write write : ownerWrites.writes()) {
-            if (write.table() != Table.METADATA || write.key().length == 0 || write.key()[0] == 0) {
+        for (int i = 0; i < ownerWrites.size(); i++) {
+            byte[] key = ownerWrites.key(i);
+            if (ownerWrites.table(i) != Table.METADATA || key.length == 0 || key[0] == 0) {
                 throw new IllegalArgumentException(
                         "the owner may write only METADATA keys that start with a non-zero byte");
             }
         }
-        for (WriteBatch.Write write : ownerWrites.writes()) {
-            setMetadata(write.key(), write.value());
+        for (int i = 0; i < ownerWrites.size(); i++) {
+            setMetadata(ownerWrites.key(i), ownerWrites.value(i));
         }
         changedLeases.forEach((id, lease) ->
                 setMetadata(Records.leaseKey(id), lease.map(Records::encode).orElse(null)));
