@@ -60,7 +60,6 @@ public abstract class NodeAccess {
      * Proposes a batch with one hand-off to the Raft thread. Unlike {@link Node#propose}, it does
      * not check commands against the codec of a typed state machine.
      */
-    @SuppressWarnings("exports") // Only the server calls it, from the class path.
     public abstract <R> void submit(Node<R> node, List<PendingProposal<R>> batch);
 
     /**
