@@ -61,25 +61,16 @@ final class KvRead {
         this.call = responder.call;
         this.operation = operation;
         this.caller = call.caller();
-        this.reservation = new ResponseReservation(call, responder.out, this::startOnEventLoop);
+        this.reservation = new ResponseReservation(call, responder.out, this::start);
         this.singleKeys = readsSingleKeys(operation);
     }
 
     /** Starts the read from the call's event loop. */
-    void startOnEventLoop() {
+    void start() {
         if (singleKeys) {
             StoreReaders.runHere(call, responder.out, () -> read(false));
         } else {
             responder.executor.readers().scan(call, responder.out, () -> read(true));
-        }
-    }
-
-    /** Starts the read from any thread. */
-    void start() {
-        if (singleKeys) {
-            call.execute(this::startOnEventLoop);
-        } else {
-            startOnEventLoop();
         }
     }
 

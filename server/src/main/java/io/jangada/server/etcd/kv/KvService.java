@@ -117,7 +117,7 @@ public record KvService(RequestExecutor executor, CompactionProgress compactions
             boolean serializable, Operation operation, StreamObserver<? extends Message> out) {
         KvRead read = new KvRead(new KvResponder(executor, out), operation);
         if (serializable) {
-            read.startOnEventLoop();
+            read.start();
         } else {
             executor.awaitLinearizable(out, read::start);
         }
