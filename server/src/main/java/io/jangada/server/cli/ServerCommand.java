@@ -87,6 +87,7 @@ public final class ServerCommand implements Callable<Integer> {
         CompilerPriority.lower();
         ProcessTerminator terminator = new ProcessTerminator(heap.budget());
         OutOfMemoryGuard.install(terminator);
+        RequestWarmUp.run();
         MemberSupervisor member = new MemberSupervisor(config, heap, terminator);
         Runnable stop =
                 () -> {
@@ -99,6 +100,7 @@ public final class ServerCommand implements Callable<Integer> {
             Thread.ofPlatform().name("stop").start(stop);
         });
         heap.supervise(member);
+        RequestWarmUp.startEventLoops();
         if (Boolean.getBoolean(STOP_AT_END_OF_INPUT)) {
             Thread.ofPlatform()
                     .daemon()
