@@ -34,7 +34,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
       </plugin>
-      <!-- OverloadIT starts members through the launcher, as a user would. -->
+      <!-- OverloadIT starts members through the launcher, as a user would, and CountsIT reads its ceilings. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>

@@ -1,105 +1,86 @@
 package io.jangada.bench;
 
-import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.scenario.ClusterBench;
-import io.jangada.bench.scenario.ClusterBenchReport;
-
-import org.jspecify.annotations.Nullable;
+import io.jangada.bench.cluster.RunDirectory;
+import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.Figure;
+import io.jangada.bench.rows.BenchRun;
+import io.jangada.bench.rows.Flag;
+import io.jangada.bench.rows.Row;
+import io.jangada.bench.rows.Settings;
+import io.jangada.bench.rows.TargetChart;
+import io.jangada.bench.rows.TargetResults;
+import io.jangada.bench.rows.TargetTable;
 
 import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Model.CommandSpec;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
 
-/** Entry point of the benchmarks. Without a subcommand it compares the server with etcd. */
-@Command(
-        name = "jangada bench",
-        subcommands = {
-            TargetsCommand.class,
-            LibraryCommand.class,
-            SnapshotBenchCommand.class,
-            OverloadCommand.class,
-            FailoverCommand.class,
-            HandoverCommand.class,
-            FaultsCommand.class,
-            RestartCommand.class,
-            JoinCommand.class,
-            StoreCommand.class,
-            RangesCommand.class,
-            GroupsCommand.class,
-            CapacityCommand.class,
-            MicroCommand.class
-        },
-        description = {
-            "Compares three members of Jangada with three members of etcd.",
-            "One client program loads both, on the same disk, with fsync, using 100,000 keys",
-            "and 256-byte values. They are measured in the order A B B A. Any failed",
-            "operation fails the run, and all acknowledged keys are read back."
-        },
-        footer = {
-            "",
-            "Examples:",
-            "  jangada bench                              run all rows (25 minutes or more)",
-            "  jangada bench --row put,100 --seconds 10   run the rows with these words",
-            "  jangada bench --json result.json",
-            "  jangada bench targets                      check every performance target",
-            "  jangada bench restart --help               describe another benchmark",
-            "  jangada bench micro StepBench"
-        })
-public final class Main extends BenchCommand {
-    @Option(
-            names = "--seconds",
-            paramLabel = "S",
-            defaultValue = "20",
-            description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
-    double seconds;
+/** Entry point of the benchmarks. Each subcommand is one of the {@link Selections}. */
+public final class Main implements Callable<Integer> {
+    private final Selection selection;
+    private final RunDirectory folder = new RunDirectory();
+    private final CommandSpec spec = CommandSpec.wrapWithoutInspection(this);
 
-    @Option(
-            names = "--warmup",
-            paramLabel = "S",
-            defaultValue = "30",
-            description =
-                    "Seconds of load before the first measurement; etcd gets at most 30 (default:"
-                            + " ${DEFAULT-VALUE}).")
-    double warmUp;
-
-    @Option(
-            names = "--row",
-            paramLabel = "WORD",
-            split = ",",
-            description =
-                    "Run only the rows whose name contains all of these words (default: all rows).")
-    List<String> words = List.of();
-
-    @Option(
-            names = "--json",
-            paramLabel = "FILE",
-            description = "Also write all measurements to this file as JSON.")
-    @Nullable Path json;
-
-    private Main() {}
-
-    public static void main(String[] arguments) {
-        CommandLine line = new CommandLine(new Main());
-        line.setExecutionExceptionHandler((failed, _, _) -> {
-            System.err.println("bench: " + failed.getMessage());
-            return 1;
-        });
-        System.exit(line.execute(arguments));
+    private Main(Selection selection) {
+        this.selection = selection;
+        spec.name(selection.name()).mixinStandardHelpOptions(true);
+        spec.addMixin("folder", CommandSpec.forAnnotatedObject(folder));
+        spec.usageMessage().description(selection.description().split("\n", -1));
+        spec.usageMessage().footer(selection.footer().split("\n", -1));
+        selection.allSettings().forEach(setting -> spec.add(setting.toArgument()));
     }
 
+    public static void main(String[] arguments) {
+        System.exit(commandLine().execute(arguments));
+    }
+
+    static CommandLine commandLine() {
+        CommandLine line = new CommandLine(new Main(Selections.DEFAULT).spec);
+        Selections.SUBCOMMANDS.forEach(
+                each -> line.addSubcommand(each.name(), new Main(each).spec));
+        return line.setExecutionExceptionHandler((failed, command, _) -> {
+            command.getErr().println("bench: " + failed.getMessage());
+            return 1;
+        });
+    }
+
+    /** Measures and prints the results. An exception becomes a message and exit code 1. */
     @Override
-    void run() throws IOException, InterruptedException {
-        List<ClusterBench.BenchWorkload> rows = ClusterBench.rows(words);
-        ClusterBench bench = new ClusterBench(seconds, warmUp);
-        var results = folder.use(run -> bench.run(run, rows, ProcessCluster.ServerProduct.ETCD));
-        System.out.print(ClusterBenchReport.table(results));
-        if (json != null) {
-            Files.writeString(json, ClusterBenchReport.json(results, seconds) + "\n");
+    public Integer call() throws IOException, InterruptedException {
+        Settings settings = Settings.validate(selection.allSettings(), spec);
+        List<Row> rows = selection.select(settings);
+        TargetResults results = new TargetResults(settings.file(Flag.RESULTS));
+        if (settings.isOn(Flag.REPORT)) {
+            if (results.figures().isEmpty()) {
+                throw new IllegalArgumentException(
+                        "--report needs a --results file from an earlier run");
+            }
+            report(results.figures(), settings);
+            return 0;
+        }
+        List<String> failures = new BenchRun(rows, settings, folder).measure(results);
+        report(results.figures(), settings);
+        failures.forEach(BenchOutput::progress);
+        return failures.isEmpty() ? 0 : 1;
+    }
+
+    private static void report(List<Figure> figures, Settings settings) throws IOException {
+        if (figures.isEmpty()) {
+            return;
+        }
+        // The table is for a Markdown file, so it is UTF-8 whatever the locale.
+        System.out.writeBytes(TargetTable.markdown(figures).getBytes(StandardCharsets.UTF_8));
+        System.out.flush();
+        Path chart = settings.file(Flag.CHART);
+        if (chart != null) {
+            Files.writeString(
+                    chart, TargetChart.svg(figures.stream().filter(Figure::hasPeer).toList()));
         }
     }
 }

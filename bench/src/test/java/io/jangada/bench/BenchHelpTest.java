@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 final class BenchHelpTest {
     @Test
     void helpLinesFitEightyColumns() {
-        CommandLine all = new CommandLine(Main.class);
+        CommandLine all = Main.commandLine();
         assertThat(all.getSubcommands()).isNotEmpty();
         Stream.concat(Stream.of(all), all.getSubcommands().values().stream())
                 .forEach(command -> {

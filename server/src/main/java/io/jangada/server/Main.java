@@ -74,7 +74,7 @@ public final class Main {
     }
 
     /** Sets the system properties that libraries read when they are loaded. */
-    static void configureLibraries() {
+    public static void configureLibraries() {
         // Leak detection costs two stack traces per hundred buffers, so it is opt-in.
         System.getProperties().putIfAbsent(LEAK_DETECTION, "disabled");
         int cores = Runtime.getRuntime().availableProcessors();

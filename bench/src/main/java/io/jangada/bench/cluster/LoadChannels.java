@@ -13,7 +13,7 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
  * members, so these connections do as little as gRPC allows: all use one event loop, which also
  * runs the callbacks. A callback must not block.
  */
-final class LoadChannels {
+public final class LoadChannels {
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
     private static final EventLoopGroup EVENT_LOOP =
             new MultiThreadIoEventLoopGroup(
@@ -23,8 +23,13 @@ final class LoadChannels {
 
     private LoadChannels() {}
 
+    /** Starts calls on the event loop, which writes them to their connection together. */
+    public static void inOneWrite(Runnable calls) {
+        EVENT_LOOP.execute(calls);
+    }
+
     /** Returns once the connection is established, so that no measurement includes a handshake. */
-    static ManagedChannel connect(NettyChannelBuilder builder) {
+    public static ManagedChannel connect(NettyChannelBuilder builder) {
         ManagedChannel channel =
                 builder.eventLoopGroup(EVENT_LOOP)
                         .channelType(EpollSocketChannel.class)

@@ -3,6 +3,7 @@ package io.jangada.bench.cluster;
 import com.google.protobuf.ByteString;
 
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptor;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -50,20 +51,22 @@ public final class ProcessCluster implements AutoCloseable {
         /** Jangada held at cluster version 1, where its store is on the heap. */
         JANGADA_IN_MEMORY("in-memory");
 
-        /** The products that most benchmarks compare. */
-        public static final List<ServerProduct> COMPARED = List.of(JANGADA, ETCD);
-
         public final String label;
 
         ServerProduct(String label) {
             this.label = label;
         }
 
-        List<String> command() {
+        /** Returns the command that starts a member with the launcher of any checkout. */
+        public static List<String> jangada(String launcher) {
+            return List.of(launcher, "server", "--log-level", "warn");
+        }
+
+        public List<String> command() {
             if (this == ETCD) {
                 return List.of("etcd", "--log-level", "error");
             }
-            var command = new ArrayList<>(List.of(launcher(), "server", "--log-level", "warn"));
+            var command = new ArrayList<>(jangada(launcher()));
             if (this == JANGADA_IN_MEMORY) {
                 command.addAll(List.of("--max-cluster-version", "1"));
             }
@@ -106,6 +109,9 @@ public final class ProcessCluster implements AutoCloseable {
     private final @Nullable BenchCertificates certificates;
     private final ChannelCredentials credentials;
     private List<String> flags;
+    private List<String> program;
+    private List<ClientInterceptor> controlLogin = List.of();
+    private List<ClientInterceptor> loadLogin = List.of();
     private final List<Path> dataDirectories = new ArrayList<>();
     private final List<Integer> clientPorts;
     private final List<Integer> peerPorts;
@@ -132,6 +138,7 @@ public final class ProcessCluster implements AutoCloseable {
         this.hosts = hosts;
         this.limits = limits;
         this.flags = flags;
+        this.program = product.command();
         this.clientPorts = LoopbackPorts.free(founders);
         this.peerPorts = LoopbackPorts.free(founders);
     }
@@ -182,6 +189,23 @@ public final class ProcessCluster implements AutoCloseable {
                         certificates));
     }
 
+    /** Starts a single member with {@code program}, and neither waits for it nor calls it. */
+    public static ProcessCluster launchAlone(
+            ServerProduct product, List<String> program, Path directory) throws IOException {
+        var alone =
+                new ProcessCluster(
+                        product,
+                        1,
+                        directory,
+                        MemberHosts.LOOPBACK,
+                        ResourceLimits.NONE,
+                        List.of(),
+                        null);
+        alone.program = program;
+        alone.addMember(0);
+        return alone;
+    }
+
     private static ProcessCluster start(ProcessCluster cluster) throws IOException {
         try {
             for (int i = 0; i < cluster.founders; i++) {
@@ -205,7 +229,7 @@ public final class ProcessCluster implements AutoCloseable {
     private Process launch(int i) throws IOException {
         List<String> command = new ArrayList<>(hosts.wrapper.apply(i));
         command.addAll(limits.wrapper);
-        command.addAll(product.command());
+        command.addAll(program);
         command.addAll(identityFlags(i));
         command.add("--listen-client-urls=" + clientUrl(i));
         command.add("--advertise-client-urls=" + clientUrl(i));
@@ -435,7 +459,7 @@ public final class ProcessCluster implements AutoCloseable {
      * index} and waits until it is connected. The caller shuts it down.
      */
     public ManagedChannel connectForLoad(int index) {
-        return LoadChannels.connect(channelBuilder(index).disableRetry());
+        return LoadChannels.connect(channelBuilder(index).disableRetry().intercept(loadLogin));
     }
 
     /**
@@ -450,7 +474,16 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Opens a new connection to member {@code index}; the caller shuts it down. */
     public ManagedChannel connect(int index) {
-        return channelBuilder(index).build();
+        return channelBuilder(index).intercept(controlLogin).build();
+    }
+
+    /** Makes the control connections and those for load send these tokens. */
+    void useLogins(ClientInterceptor forControl, ClientInterceptor forLoad) {
+        controlLogin = List.of(forControl);
+        loadLogin = List.of(forLoad);
+        for (int i = 0; i < control.size(); i++) {
+            control.set(i, connect(i)).shutdownNow();
+        }
     }
 
     /**

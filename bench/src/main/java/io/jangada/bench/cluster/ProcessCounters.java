@@ -39,7 +39,7 @@ public final class ProcessCounters {
      * reads the process's CPU clock, because the 10 ms ticks in {@code /proc} are too coarse for an
      * idle member.
      */
-    static long cpuNanos(long pid) {
+    public static long cpuNanos(long pid) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment clock = arena.allocate(JAVA_INT);
             MemorySegment time = arena.allocate(JAVA_LONG, 2);
@@ -60,6 +60,12 @@ public final class ProcessCounters {
         String stat = Files.readString(Path.of("/proc/self/stat"));
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         return 10 * (Long.parseLong(fields[13]) + Long.parseLong(fields[14]));
+    }
+
+    /** Returns the highest number of a CPU on which this process may run. */
+    public static String lastAllowedCpu() throws IOException {
+        return Files.readString(Path.of("/proc/self/status"))
+                .replaceFirst("(?s).*Cpus_allowed_list:[^\n]*?(\\d+)\n.*", "$1");
     }
 
     /** Binds a C function of the form {@code int f(int, void *)}. */

@@ -32,7 +32,12 @@ public final class RunDirectory {
     public <T> T use(Paired.Measurement<Path, T> benchmark)
             throws IOException, InterruptedException {
         Path run = create();
-        T result = benchmark.take(run);
+        T result;
+        try {
+            result = benchmark.take(run);
+        } catch (IOException | RuntimeException failed) {
+            throw new IOException(failed.getMessage() + "; the logs are in " + run, failed);
+        }
         delete(run);
         return result;
     }

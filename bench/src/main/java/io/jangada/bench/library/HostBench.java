@@ -76,13 +76,7 @@ public record HostBench(int groups, int times, double idleSeconds) {
     }
 
     private static Figure limited(String workload, Metric metric, double value, double limit) {
-        return new Figure(
-                workload,
-                metric,
-                "its limit",
-                List.of(value),
-                List.of(limit),
-                Bound.AT_MOST.ratio(1));
+        return Figure.alone(workload, metric, value, Bound.AT_MOST.value(limit));
     }
 
     private Figure growth(Metric metric, double large, double small) {

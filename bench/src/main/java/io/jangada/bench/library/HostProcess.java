@@ -1,5 +1,7 @@
 package io.jangada.bench.library;
 
+import io.jangada.bench.cluster.ChildJvm;
+
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.jangada.bench.library;
 
+import io.jangada.bench.cluster.ChildJvm;
 import io.jangada.bench.library.LibraryCluster.LibraryProduct;
 import io.jangada.bench.report.LoadMeasurement;
 

@@ -5,25 +5,17 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 
 import io.jangada.bench.report.LoadMeasurement;
-import io.jangada.bench.report.LoadTable;
 import io.jangada.bench.report.Paired;
 
 import java.util.List;
 
-/** Formats the results of the library benchmark as a table and as JSON. */
+/** Formats the results of the library benchmark as JSON. */
 public final class LibraryReport {
 
     private LibraryReport() {}
 
     /** The measurements of both libraries with this many proposals in flight. */
     public record InFlightResult(int inFlight, Paired<LoadMeasurement> pairs) {}
-
-    public static String table(List<InFlightResult> rows) {
-        LoadTable table = new LoadTable("jraft", "%-16s %-8s", "entries/s", 10);
-        rows.forEach(row -> table.add(row.inFlight() + " in flight", row.pairs()));
-        return table
-                + "CPU: user and system time per entry of the JVM that runs the three members.\n";
-    }
 
     public static String json(List<InFlightResult> rows, double seconds) {
         JsonObject all = new JsonObject();

@@ -81,6 +81,10 @@ public final class KubernetesLoad {
         }
     }
 
+    public ProcessCluster cluster() {
+        return cluster;
+    }
+
     private static ByteString prefix(int resource) {
         return ByteString.copyFromUtf8("/registry/resource-" + resource + "/");
     }

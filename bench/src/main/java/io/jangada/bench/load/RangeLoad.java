@@ -35,6 +35,7 @@ public final class RangeLoad implements AutoCloseable {
     public static final int KEYS_PER_PREFIX = 100;
     public static final int PAGE = 500;
     public static final int UPDATES = 1000;
+    public static final int LARGE_RANGE = 1000;
 
     private static final int UPDATERS = 50;
     private static final int PUTS_PER_TRANSACTION = 100;
@@ -176,6 +177,24 @@ public final class RangeLoad implements AutoCloseable {
     public void readPrefix() {
         int first = random.nextInt(revisions.length / KEYS_PER_PREFIX) * KEYS_PER_PREFIX;
         read(under(namespace(first)), first, first + KEYS_PER_PREFIX);
+    }
+
+    /** Reads {@value #LARGE_RANGE} neighbouring keys in one request. */
+    public void readLargeRange() {
+        int first = random.nextInt(revisions.length - LARGE_RANGE + 1);
+        int end = first + LARGE_RANGE;
+        read(RangeRequest.newBuilder().setKey(key(first)).setRangeEnd(key(end)), first, end);
+    }
+
+    /** Repeats an operation for {@code seconds}, and at least once. */
+    public double meanMillis(Consumer<RangeLoad> operation, double seconds) {
+        long startNanos = System.nanoTime();
+        long times = 0;
+        do {
+            operation.accept(this);
+            times++;
+        } while (System.nanoTime() - startNanos < (long) (seconds * 1e9));
+        return (System.nanoTime() - startNanos) / 1e6 / times;
     }
 
     public void count() {

@@ -8,6 +8,7 @@ import java.util.List;
  * One metric of one workload for Jangada and its peer: a line of the table and a bar of the chart.
  *
  * @param ours Jangada's measurements, each paired with the peer's at the same position
+ * @param theirs empty if the figure has no peer
  */
 public record Figure(
         String workload,
@@ -20,13 +21,24 @@ public record Figure(
         ours = List.copyOf(ours);
         theirs = List.copyOf(theirs);
         if (ours.isEmpty()
-                || ours.size() != theirs.size()
-                || !arePositive(ours)
-                || !arePositive(theirs)) {
+                || (!theirs.isEmpty()
+                        && (ours.size() != theirs.size()
+                                || !arePositive(ours)
+                                || !arePositive(theirs)))) {
             throw new IllegalArgumentException(
                     "%s of \"%s\" needs pairs of positive measurements, got %s and %s"
                             .formatted(metric.name(), workload, ours, theirs));
         }
+    }
+
+    /** Returns a figure without a peer, whose target cannot be a ratio. */
+    public static Figure alone(
+            String workload, Metric metric, double value, @Nullable Target target) {
+        return new Figure(workload, metric, "", List.of(value), List.of(), target);
+    }
+
+    public boolean hasPeer() {
+        return !theirs.isEmpty();
     }
 
     private static boolean arePositive(List<Double> values) {
@@ -51,7 +63,7 @@ public record Figure(
     }
 
     public boolean missesTarget() {
-        return target != null && !target.isMet(ourMedian(), ratio());
+        return target != null && !target.isMet(target.isRatio() ? ratio() : ourMedian());
     }
 
     /** Returns how many times better than the peer Jangada is; below 1, it is worse. */

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Results of Jangada and of its peer, paired by position. There is at least one pair. */
 public record Paired<T>(List<T> ours, List<T> theirs) {
@@ -49,6 +50,11 @@ public record Paired<T>(List<T> ours, List<T> theirs) {
         return new Paired<>(ourResults, theirResults);
     }
 
+    /** Returns ours, and then theirs. */
+    public List<T> all() {
+        return Stream.concat(ours.stream(), theirs.stream()).toList();
+    }
+
     public <R> Paired<R> map(Function<T, R> part) {
         return new Paired<>(ours.stream().map(part).toList(), theirs.stream().map(part).toList());
     }
@@ -60,16 +66,5 @@ public record Paired<T>(List<T> ours, List<T> theirs) {
                         figure.applyAsDouble(ours.get(i)) / figure.applyAsDouble(theirs.get(i)))
                 .sorted()
                 .toArray();
-    }
-
-    /** Returns the median of the pairs' ratios. */
-    public double ratio(ToDoubleFunction<T> figure) {
-        return Statistics.median(ratios(figure));
-    }
-
-    /** Formats the smallest and the largest ratio. */
-    public String range(ToDoubleFunction<T> figure) {
-        double[] ratios = ratios(figure);
-        return BenchOutput.format("%.2f..%.2f", ratios[0], ratios[ratios.length - 1]);
     }
 }

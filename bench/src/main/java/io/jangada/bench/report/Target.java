@@ -26,8 +26,7 @@ public record Target(Bound bound, double limit, boolean isRatio) {
         }
     }
 
-    boolean isMet(double value, double ratio) {
-        double measured = isRatio ? ratio : value;
+    boolean isMet(double measured) {
         return switch (bound) {
             case AT_LEAST -> measured >= limit;
             case ABOVE -> measured > limit;

@@ -28,14 +28,7 @@ public final class CapacityBench {
      * @param peakBytes the peak resident memory of the member since its start, or of the tool
      * @param diskBytes the size of the data directory or the backup after the step
      */
-    public record Step(String name, double seconds, long peakBytes, long diskBytes) {
-        @Override
-        public String toString() {
-            return BenchOutput.format(
-                    "%-26s %8.1f s %6d MiB resident %7d MiB on disk",
-                    name, seconds, peakBytes >> 20, diskBytes >> 20);
-        }
-    }
+    public record Step(String name, double seconds, long peakBytes, long diskBytes) {}
 
     private final ProcessCluster cluster;
     private final Path directory;

@@ -28,7 +28,7 @@ public record ClusterBench(double seconds, double warmUpSeconds, int keyCount) {
             return kind == OperationKind.RENEW || kind == OperationKind.WATCH;
         }
 
-        String label() {
+        public String label() {
             return "%s, %d client%s on %s"
                     .formatted(
                             kind.label,
@@ -83,12 +83,6 @@ public record ClusterBench(double seconds, double warmUpSeconds, int keyCount) {
 
     public ClusterBench(double seconds, double warmUpSeconds) {
         this(seconds, warmUpSeconds, ClosedLoopLoad.KEYS);
-    }
-
-    public ClusterBench {
-        if (!(seconds > 0)) {
-            throw new IllegalArgumentException("--seconds must be positive, was " + seconds);
-        }
     }
 
     public List<WorkloadResult> run(Path directory, List<BenchWorkload> rows, ServerProduct peer)

@@ -5,8 +5,6 @@ import io.jangada.bench.cluster.ProcessCluster;
 import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
 import io.jangada.bench.load.RetryingWriters;
 import io.jangada.bench.report.BenchOutput;
-import io.jangada.bench.report.PauseTarget;
-import io.jangada.bench.report.Statistics;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,14 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.ToDoubleFunction;
 
 /**
  * Measures the longest pause in acknowledged writes when the leader is killed, and when it rejoins.
  */
 public record FailoverBench(int rounds, int clients, double warmUpSeconds, int electionMillis) {
-    /** The time that the target allows, beyond a split vote, for clients to find the new leader. */
-    private static final int TARGET_SLACK_MILLIS = 1400;
 
     private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int WRITES_PER_PHASE = 500;
@@ -38,46 +33,7 @@ public record FailoverBench(int rounds, int clients, double warmUpSeconds, int e
 
     /** All rounds of both products. */
     public record FailoverResult(
-            List<FailoverPauses> ours, List<FailoverPauses> theirs, int electionMillis) {
-        private static final String LINE = "%-22s %-8s %6s %10s %8s %8s %20s%n";
-
-        public String table() {
-            return "longest time without an acknowledgement%n".formatted()
-                    + LINE.formatted(
-                            "", "", "rounds", "median ms", "p90 ms", "max ms", "median in timeouts")
-                    + line("leader killed", "jangada", ours, FailoverPauses::killed)
-                    + line("", "etcd", theirs, FailoverPauses::killed)
-                    + line("until a new leader", "jangada", ours, FailoverPauses::elected)
-                    + line("", "etcd", theirs, FailoverPauses::elected)
-                    + line("old leader rejoins", "jangada", ours, FailoverPauses::rejoined)
-                    + line("", "etcd", theirs, FailoverPauses::rejoined);
-        }
-
-        /** Two elections take at most four election timeouts. */
-        public String target() {
-            return PauseTarget.line(
-                    "SIGKILL",
-                    ours.stream().mapToDouble(FailoverPauses::killed).toArray(),
-                    theirs.stream().mapToDouble(FailoverPauses::killed).toArray(),
-                    4 * electionMillis + TARGET_SLACK_MILLIS);
-        }
-
-        private String line(
-                String label,
-                String product,
-                List<FailoverPauses> gaps,
-                ToDoubleFunction<FailoverPauses> which) {
-            double[] all = gaps.stream().mapToDouble(which).toArray();
-            return LINE.formatted(
-                    label,
-                    product,
-                    all.length,
-                    BenchOutput.format("%.0f", Statistics.median(all)),
-                    BenchOutput.format("%.0f", Statistics.percentile(90, all)),
-                    BenchOutput.format("%.0f", Statistics.percentile(100, all)),
-                    BenchOutput.format("%.2f", Statistics.median(all) / electionMillis));
-        }
-    }
+            List<FailoverPauses> ours, List<FailoverPauses> theirs, int electionMillis) {}
 
     public FailoverResult run(Path directory) throws IOException, InterruptedException {
         List<String> flags =

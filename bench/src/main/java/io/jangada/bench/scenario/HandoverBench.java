@@ -4,7 +4,7 @@ import io.jangada.bench.cluster.ProcessCluster;
 import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
 import io.jangada.bench.load.RetryingWriters;
 import io.jangada.bench.report.BenchOutput;
-import io.jangada.bench.report.PauseTarget;
+import io.jangada.bench.report.Paired;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,17 +13,18 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Measures the longest pause in writes when a leader hands leadership over on purpose. */
 public record HandoverBench(int times, double warmUpSeconds) {
-    /** A handover is worth having only if it is quicker than waiting for an election. */
-    private static final int ELECTION_TIMEOUT_MILLIS = 1000;
+    public static final int ELECTION_TIMEOUT_MILLIS = 1000;
 
     private static final int CLIENTS = 4;
     private static final int WRITES_PER_PHASE = 500;
 
-    /** Returns the report. Throws if either product loses an acknowledged write. */
-    public String run(Path directory) throws IOException, InterruptedException {
+    /** The longest pauses of one round, in milliseconds. */
+    public record HandoverPauses(double moved, double stopped) {}
+
+    /** Throws if either product loses an acknowledged write. */
+    public Paired<HandoverPauses> run(Path directory) throws IOException, InterruptedException {
         List<String> flags = List.of("--election-timeout", "" + ELECTION_TIMEOUT_MILLIS);
-        double[][] moved = new double[2][times];
-        double[][] stopped = new double[2][times];
+
         BenchOutput.progress("starting three members of each product in " + directory);
         try (ProcessCluster ours = ProcessCluster.start(ServerProduct.JANGADA, directory, flags);
                 ProcessCluster theirs = ProcessCluster.start(ServerProduct.ETCD, directory, flags);
@@ -35,21 +36,20 @@ public record HandoverBench(int times, double warmUpSeconds) {
                 LockSupport.parkNanos((long) (warmUpSeconds * 1e9));
                 writers.stop();
             }
-            for (int time = 0; time < times; time++) {
-                BenchOutput.progress("round %d of %d".formatted(time + 1, times));
-                for (int turn = 0; turn < 2; turn++) {
-                    int product = (time + turn) % 2;
-                    moved[product][time] = moveLeader(both.get(product));
-                    stopped[product][time] = stopLeader(both.get(product));
-                }
-            }
+            Paired<HandoverPauses> pauses =
+                    Paired.measure(
+                            times,
+                            ourWriters,
+                            theirWriters,
+                            writers ->
+                                    new HandoverPauses(moveLeader(writers), stopLeader(writers)));
             both.forEach(RetryingWriters::verify);
+            return pauses;
         }
-        return PauseTarget.line("move-leader", moved[0], moved[1], ELECTION_TIMEOUT_MILLIS)
-                + PauseTarget.line("SIGTERM", stopped[0], stopped[1], ELECTION_TIMEOUT_MILLIS);
     }
 
     private static double moveLeader(RetryingWriters writers) throws InterruptedException {
+        BenchOutput.progress("handing over in " + writers.cluster().product.label);
         return longestPauseMillis(writers, writers.cluster()::moveLeader);
     }
 

@@ -45,40 +45,13 @@ public record JoinBench(int mebibytes) {
      * @param duringMillis p99 latency of puts during the join
      */
     public record JoinResult(
-            String product,
             double syncedSeconds,
             double votingSeconds,
             long readBytes,
             long writtenBytes,
             long diskBytes,
             double beforeMillis,
-            double duringMillis) {
-        private static final String LINE = "%-8s %9s %9s %9s %12s %9s %14s %14s%n";
-
-        public static String header() {
-            return LINE.formatted(
-                    "",
-                    "synced, s",
-                    "voter, s",
-                    "read, MiB",
-                    "written, MiB",
-                    "disk, MiB",
-                    "p99 before, ms",
-                    "p99 during, ms");
-        }
-
-        public String line() {
-            return LINE.formatted(
-                    product,
-                    BenchOutput.format("%.2f", syncedSeconds),
-                    BenchOutput.format("%.2f", votingSeconds),
-                    readBytes >> 20,
-                    writtenBytes >> 20,
-                    diskBytes >> 20,
-                    BenchOutput.format("%.1f", beforeMillis),
-                    BenchOutput.format("%.1f", duringMillis));
-        }
-    }
+            double duringMillis) {}
 
     public JoinResult run(ProcessCluster.ServerProduct product, Path directory)
             throws IOException, InterruptedException {
@@ -126,7 +99,6 @@ public record JoinBench(int mebibytes) {
         double during = writers.takeP99Millis();
         cluster.awaitServing(learner);
         return new JoinResult(
-                cluster.product.label,
                 reads,
                 votes,
                 cluster.ioCounter(learner, "rchar"),

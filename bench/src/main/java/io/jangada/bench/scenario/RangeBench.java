@@ -102,17 +102,21 @@ public record RangeBench(
                 figure(
                         count,
                         "the first count, which builds the index",
-                        Paired.measure(1, ours, theirs, load -> meanMillis(load, Work.COUNT, 0)),
+                        Paired.measure(
+                                1, ours, theirs, load -> load.meanMillis(RangeLoad::count, 0)),
                         null));
         Map<Work, Double> times = new EnumMap<>(Work.class);
         for (Work work : rows) {
-            meanMillis(ours, work, warmUpSeconds);
+            ours.meanMillis(work.operation, warmUpSeconds);
             figures.add(
                     figure(
                             count,
                             work.label,
                             Paired.measure(
-                                    pairs, ours, theirs, load -> meanMillis(load, work, seconds)),
+                                    pairs,
+                                    ours,
+                                    theirs,
+                                    load -> load.meanMillis(work.operation, seconds)),
                             work.target));
             times.put(work, figures.getLast().ourMedian());
         }
@@ -134,16 +138,5 @@ public record RangeBench(
                         "%s: %.2f ms, etcd %.2f ms",
                         label, figure.ourMedian(), figure.theirMedian()));
         return figure;
-    }
-
-    /** Repeats an operation for {@code seconds}, and at least once. */
-    private static double meanMillis(RangeLoad load, Work work, double seconds) {
-        long startNanos = System.nanoTime();
-        long times = 0;
-        do {
-            work.operation.accept(load);
-            times++;
-        } while (System.nanoTime() - startNanos < (long) (seconds * 1e9));
-        return (System.nanoTime() - startNanos) / 1e6 / times;
     }
 }

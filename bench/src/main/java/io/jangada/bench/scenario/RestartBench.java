@@ -4,7 +4,6 @@ import io.jangada.bench.cluster.ProcessCluster;
 import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
 import io.jangada.bench.load.StoreFiller;
 import io.jangada.bench.report.BenchOutput;
-import io.jangada.bench.report.Statistics;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,30 +25,7 @@ public record RestartBench(int mebibytes, int times) {
      * @param seconds for each restart, the time from process start to the first linearizable read
      * @param diskBytes total size of the member's files
      */
-    public record RestartResult(
-            String state, String product, List<Double> seconds, long diskBytes) {
-        private static final String LINE = "%-18s %-8s %6s %9s %8s %8s %9s%n";
-
-        public static String header() {
-            return LINE.formatted("", "", "runs", "median s", "min s", "max s", "disk MiB");
-        }
-
-        public RestartResult {
-            seconds = List.copyOf(seconds);
-        }
-
-        public String line() {
-            double[] each = seconds.stream().mapToDouble(one -> one).toArray();
-            return LINE.formatted(
-                    state,
-                    product,
-                    each.length,
-                    BenchOutput.format("%.2f", Statistics.median(each)),
-                    BenchOutput.format("%.2f", Statistics.percentile(0, each)),
-                    BenchOutput.format("%.2f", Statistics.percentile(100, each)),
-                    diskBytes >> 20);
-        }
-    }
+    public record RestartResult(String state, List<Double> seconds, long diskBytes) {}
 
     public List<RestartResult> run(ServerProduct product, Path directory)
             throws IOException, InterruptedException {
@@ -84,7 +60,6 @@ public record RestartBench(int mebibytes, int times) {
             seconds.add(took);
             BenchOutput.progress("%s, %s: %.2f s".formatted(cluster.product.label, state, took));
         }
-        return new RestartResult(
-                state, cluster.product.label, seconds, cluster.diskBytes(follower));
+        return new RestartResult(state, seconds, cluster.diskBytes(follower));
     }
 }

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToDoubleFunction;
 
 /**
  * Compares puts while the members write snapshots of a large store with puts while they do not,
@@ -23,7 +22,8 @@ public record SnapshotBench(
         int mebibytes, int clients, double warmUpSeconds, double seconds, int logMebibytes) {
 
     /** The puts that completed in one phase. Its {@code seconds} need not be contiguous. */
-    record PhaseLatency(long puts, double seconds, long p50Micros, long p99Micros, long maxMicros) {
+    public record PhaseLatency(
+            long puts, double seconds, long p50Micros, long p99Micros, long maxMicros) {
         static PhaseLatency of(ConcurrentHistogram latencies, double seconds) {
             return new PhaseLatency(
                     latencies.getTotalCount(),
@@ -33,7 +33,7 @@ public record SnapshotBench(
                     latencies.getMaxValue() / 1000);
         }
 
-        double rate() {
+        public double rate() {
             return puts / seconds;
         }
     }
@@ -45,39 +45,7 @@ public record SnapshotBench(
      * @param snapshots number of snapshot rounds; all members write theirs at about the same time
      */
     public record SnapshotBenchResult(
-            long snapshotBytes, int snapshots, PhaseLatency without, PhaseLatency during) {
-        private static final String LINE = "%-22s %8s %9s %8s %8s %8s%n";
-
-        public String table() {
-            return "put latency with %d snapshots of %d MiB on each member%n"
-                            .formatted(snapshots, snapshotBytes >> 20)
-                    + LINE.formatted("", "seconds", "puts/s", "p50 us", "p99 us", "max us")
-                    + line("between snapshots", without)
-                    + line("during a snapshot", during)
-                    + LINE.formatted(
-                            "ratio",
-                            "",
-                            ratio(PhaseLatency::rate),
-                            ratio(phase -> phase.p50Micros),
-                            ratio(phase -> phase.p99Micros),
-                            ratio(phase -> phase.maxMicros));
-        }
-
-        private static String line(String label, PhaseLatency phase) {
-            return LINE.formatted(
-                    label,
-                    BenchOutput.format("%.0f", phase.seconds),
-                    BenchOutput.format("%.0f", phase.rate()),
-                    phase.p50Micros,
-                    phase.p99Micros,
-                    phase.maxMicros);
-        }
-
-        private String ratio(ToDoubleFunction<PhaseLatency> figure) {
-            return BenchOutput.format(
-                    "%.2f", figure.applyAsDouble(during) / figure.applyAsDouble(without));
-        }
-    }
+            long snapshotBytes, int snapshots, PhaseLatency without, PhaseLatency during) {}
 
     public SnapshotBenchResult run(Path directory) throws IOException, InterruptedException {
         BenchOutput.progress("starting three members in " + directory);

@@ -26,20 +26,6 @@ final class LibraryReportTest {
                                             new LoadMeasurement(20_000, 2, 400_000, 100, 1000)))));
 
     @Test
-    void tableShowsMediansRatiosAndRanges() {
-        assertThat(LibraryReport.table(ROWS))
-                .isEqualToNormalizingNewlines(
-                        """
-                                                   entries/s   p50 us   p99 us   CPU us
-                        100 in flight    jangada      25,000       60      700      9.0
-                                         jraft        10,000      100     1000     20.0
-                                         ratio          2.50     0.60     0.70     0.45
-                                         range    rate 2.00..3.00, CPU 0.40..0.50
-                        CPU: user and system time per entry of the JVM that runs the three members.
-                        """);
-    }
-
-    @Test
     void jsonContainsEveryMeasurement() {
         JsonObject all = JsonParser.parseString(LibraryReport.json(ROWS, 2)).getAsJsonObject();
         JsonObject row = all.getAsJsonArray("rows").get(0).getAsJsonObject();

@@ -45,19 +45,19 @@ final class PairedTest {
                         List.of(operations(200), operations(30)));
 
         // 2 and 3; the ratio of the medians would be 2.13.
-        assertThat(pairs.ratio(LoadMeasurement::rate)).isEqualTo(2.5);
-        assertThat(pairs.range(LoadMeasurement::rate)).isEqualTo("2.00..3.00");
+        assertThat(Statistics.median(pairs.ratios(LoadMeasurement::rate))).isEqualTo(2.5);
+        assertThat(pairs.ratios(LoadMeasurement::rate)).containsExactly(2, 3);
     }
 
     @Test
-    void rangeSpansSmallestToLargestRatio() {
+    void sortsRatios() {
         Paired<LoadMeasurement> pairs =
                 new Paired<>(
                         List.of(operations(300), operations(100), operations(200)),
                         List.of(operations(100), operations(100), operations(100)));
 
-        assertThat(pairs.ratio(LoadMeasurement::rate)).isEqualTo(2);
-        assertThat(pairs.range(LoadMeasurement::rate)).isEqualTo("1.00..3.00");
+        assertThat(Statistics.median(pairs.ratios(LoadMeasurement::rate))).isEqualTo(2);
+        assertThat(pairs.ratios(LoadMeasurement::rate)).containsExactly(1, 2, 3);
     }
 
     @Test

@@ -33,11 +33,6 @@ final class ClusterBenchTest {
     }
 
     @Test
-    void rejectsZeroSeconds() {
-        assertThatThrownBy(() -> new ClusterBench(0, 1)).hasMessageContaining("--seconds");
-    }
-
-    @Test
     void rejectsUnknownRowAndListsAvailableRows() {
         assertThatThrownBy(() -> ClusterBench.rows(List.of("watch", "7")))
                 .hasMessageContainingAll("watch,7", "put, 100 clients on the leader");

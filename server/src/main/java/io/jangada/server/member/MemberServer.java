@@ -232,7 +232,7 @@ public final class MemberServer implements AutoCloseable {
         return snapshotLost ? store.describeSetAside() : null;
     }
 
-    Replica replica() {
+    public Replica replica() {
         return replica;
     }
 

@@ -1,0 +1,364 @@
+package io.jangada.bench;
+
+import static io.jangada.bench.rows.Flag.CLIENTS;
+import static io.jangada.bench.rows.Flag.KEYS;
+import static io.jangada.bench.rows.Flag.MIB;
+import static io.jangada.bench.rows.Flag.SECONDS;
+import static io.jangada.bench.rows.Flag.TIMES;
+import static io.jangada.bench.rows.Flag.VALUE_BYTES;
+import static io.jangada.bench.rows.Flag.WARMUP;
+
+import io.jangada.bench.faults.Fault;
+import io.jangada.bench.load.ClosedLoopLoad;
+import io.jangada.bench.load.StoreFiller;
+import io.jangada.bench.rows.Flag;
+import io.jangada.bench.rows.Row;
+import io.jangada.bench.rows.Setting;
+import io.jangada.bench.scenario.RangeBench;
+
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The subcommands: which rows each one runs, and its flags. */
+final class Selections {
+    /** Half of the member's quota of 64 GiB, which also counts the keys and their overhead. */
+    private static final int CAPACITY_MIB_MAX = 32 << 10;
+
+    private static final Setting JSON_FILE =
+            Flag.JSON.optional(Path.class, "Also write all measurements to this file as JSON.");
+
+    static final Selection DEFAULT =
+            new Selection(
+                            "jangada bench",
+"""
+Compares three members of Jangada with three members of etcd.
+One client program loads both, on the same disk, with fsync, using 100,000 keys
+and 256-byte values. They are measured in the order A B B A. Any failed
+operation fails the run, and all acknowledged keys are read back.\
+""",
+                            List.of(Row.WORKLOADS),
+                            SECONDS.seconds(20, "Duration of each measurement in seconds"),
+                            WARMUP.seconds(
+                                            30,
+                                            "Seconds of load before the first measurement; etcd"
+                                                    + " gets at most 30")
+                                    .from(0),
+                            Flag.ROW.list(
+                                    String.class,
+                                    "Run only the rows whose name contains all of these words"
+                                            + " (default: all rows)."),
+                            JSON_FILE)
+                    .withExamples(
+"""
+  jangada bench                              run all rows (25 minutes or more)
+  jangada bench --row put,100 --seconds 10   run the rows with these words
+  jangada bench --json result.json
+  jangada bench targets                      check every performance target
+  jangada bench counts                       report what an operation costs
+  jangada bench restart --help               describe another benchmark
+  jangada bench micro StepBench\
+""");
+
+    private static final Selection TARGETS =
+            new Selection(
+                            "targets",
+"""
+Measures every performance target beside etcd or jraft, and prints Markdown.
+The members have default settings. A missed target is marked in the table; only
+a failed operation or a lost write fails the run.\
+""",
+                            List.copyOf(EnumSet.range(Row.IDLE, Row.BACKUP)),
+                            withComparison(
+                                    Flag.START_SECONDS.seconds(
+                                            10, "Duration of the load after a restart in seconds"),
+                                    Flag.IDLE_SECONDS.seconds(
+                                            10,
+                                            "Seconds for which idle members settle, and then are"
+                                                    + " measured"),
+                                    Flag.KILLS.count(
+                                            5,
+                                            "Number of times that each product's leader is killed"),
+                                    Flag.STARTS.count(
+                                            5,
+                                            "Number of new members of each product for the first"
+                                                    + " calls"),
+                                    Flag.BASELINE.optional(
+                                            Path.class,
+                                            "Also time the first calls of this built checkout of"
+                                                    + " Jangada."),
+                                    Flag.RESULTS.optional(
+                                            Path.class,
+                                            "Keep the results in this JSON file. Its rows from"
+                                                + " earlier runs are reported too, unless this run"
+                                                + " replaces them."),
+                                    Flag.CHART.optional(
+                                            Path.class, "Also write a chart to this SVG file."),
+                                    Flag.REPORT.optional(
+                                            boolean.class,
+                                            "Only report the rows in the --results file.")))
+                    .withExamples(
+"""
+  jangada bench targets --results all.json --chart all.svg
+  jangada bench targets --results all.json --row start,idle   repeat two rows
+  jangada bench targets --results all.json --report           measure nothing\
+""");
+
+    private static final Selection COUNTS =
+            new Selection(
+                    "counts",
+"""
+Reports what a put, a linearizable get and a Kubernetes update cost.
+The CPU time by stage is measured under load, beside etcd. The bytes allocated,
+system calls and engine records are counted in fixed batches, and compared with
+bench/ceilings.properties. That needs strace and util-linux.\
+""",
+                    List.of(Row.PUT_100, Row.GET_100, Row.KUBERNETES, Row.COUNTS),
+                    withComparison(
+                            Flag.RECORD.optional(
+                                    boolean.class,
+                                    "Run only the row counts, and write its new ceilings.")));
+
+    private static final Selection LIBRARY =
+            new Selection(
+                    "library",
+"""
+Compares the Raft library with jraft-core 1.3.15.
+Each runs three members in one JVM, over loopback, with fsync. The leader gets
+256-byte entries with 1, 100 and 1,000 proposals in flight, in the order
+A B B A. Any failed proposal fails the run, and every member must have applied
+every acknowledged entry.\
+""",
+                    List.of(Row.LIBRARY_LOADS),
+                    SECONDS.seconds(10, "Duration of each measurement in seconds"),
+                    WARMUP.seconds(
+                                    10,
+                                    "Seconds of load on each library before the first measurement")
+                            .from(0),
+                    JSON_FILE);
+
+    private static final Selection IMAGE =
+            new Selection(
+                    "image",
+"""
+Measures how writing snapshots affects put latency.
+One uninterrupted run on three Jangada members compares puts during and between
+snapshots. The members write their snapshots at the same time, to the same disk.
+They are held at cluster version 1: the store on disk writes no such snapshots.
+Any failed operation fails the run, and all acknowledged keys are read back.\
+""",
+                    List.of(Row.IMAGE),
+                    MIB.count(1024, "MiB of values to store before the measurement").from(0),
+                    CLIENTS.count(10, "Number of clients, each with one put in flight"),
+                    SECONDS.seconds(180, "Duration of the measurement in seconds"),
+                    WARMUP.seconds(30, "Seconds of load before the measurement").from(0),
+                    Flag.LOG_MIB.count(20, "MiB of log between two snapshots"));
+
+    private static final Selection OVERLOAD =
+            new Selection(
+                    "overload",
+"""
+Measures goodput when a cluster is offered up to ten times its capacity.
+Transactions of 100 puts of 32 bytes go to three members at a fixed rate,
+regardless of responses, each with a deadline of 5 seconds. All members share
+CPU 0, so this needs taskset and at least two CPUs. A * marks a row in which the
+sender could not keep up the rate. All acknowledged transactions are read back.
+The capacity is the best goodput of 64 closed-loop clients. The row "closed"
+measures them once more, and the peak is the highest goodput of any row.
+The heaviest load is a multiple of the best goodput measured until then.\
+""",
+                    List.of(Row.OVERLOAD),
+                    SECONDS.seconds(10, "Duration of each measurement in seconds"),
+                    TIMES.list(
+                            Double.class,
+                            "Loads to offer, as multiples of the capacity (default: 1,2,4,10)."),
+                    Flag.WITHOUT_ETCD.optional(boolean.class, "Measure only Jangada."));
+
+    private static final Selection FAILOVER =
+            new Selection(
+                    "failover",
+"""
+Measures the pause in writes when the leader is killed.
+Repeatedly kills the leader of three Jangada members and of three etcd members,
+in the order A B B A, with ten heartbeats per election timeout. The pause is the
+longest time in which no client gets an acknowledgement. A call times out after
+125 to 250 ms and is retried on the next member. All acknowledged puts are read
+back.\
+""",
+                    List.of(Row.KILLS),
+                    TIMES.count(20, "Number of kills for each product"),
+                    CLIENTS.count(6, "Number of clients, each with one put in flight"),
+                    WARMUP.seconds(10, "Seconds of load before the first kill").from(0),
+                    Flag.ELECTION_TIMEOUT.count(1000, "Election timeout in milliseconds"));
+
+    private static final Selection HANDOVER =
+            new Selection(
+                    "handover",
+"""
+Measures the pause in writes when a leader hands leadership over.
+Under four writers, leadership is moved and the leader is stopped by SIGTERM,
+in three members of Jangada and in three of etcd. The target is a pause shorter
+than the election timeout of 1,000 ms. Every acknowledged put is read back.\
+""",
+                    List.of(Row.HANDOVER),
+                    TIMES.count(10, "Rounds for each product"),
+                    WARMUP.seconds(10, "Seconds of load before the first round").from(0));
+
+    private static final Selection FAULTS =
+            new Selection(
+                    "faults",
+"""
+Counts the seconds in which a client fails while one member is sick.
+Each disk or network fault lasts 15 s, in three members of Jangada and in three
+of etcd. etcd's Go client knows all endpoints, and makes 20 puts and 20
+linearizable gets a second, with a deadline of 2 s. All rows take 10 minutes.
+
+Needs root on Linux, and Debian's etcd-server, golang-go,
+golang-etcd-server-dev, iproute2, nftables, strace and util-linux. It runs in
+namespaces of its own, and leaves only the logs.\
+""",
+                    List.of(Row.FAULTS),
+                    Flag.ROW.list(
+                            Fault.class,
+                            "Run only these of ${COMPLETION-CANDIDATES} (default: all)."));
+
+    private static final Selection RESTART =
+            new Selection(
+                    "restart",
+"""
+Measures how long a killed follower takes to serve again.
+The time runs from the start of its process until it serves a linearizable read,
+in a cluster of three, for Jangada and then etcd. In the first case the flags
+ask for no snapshots, so that the log is as long as the product lets it grow. In
+the second the log is short. Files are in the page cache.\
+""",
+                    List.of(Row.RESTART),
+                    MIB.count(1024, "MiB of values to store before the restarts").from(0),
+                    TIMES.count(3, "Number of restarts for each case"));
+
+    private static final Selection JOIN =
+            new Selection(
+                    "join",
+"""
+Measures how long an empty member takes to catch up and become a voter.
+The other three have compacted their logs, so it needs a snapshot. Times run
+from the start of its process until it serves the last key written, and until
+it is promoted. Also reports the bytes it read and wrote (network and files)
+and the latency of two concurrent writers. Runs Jangada, then etcd. All
+acknowledged puts are read back.\
+""",
+                    List.of(Row.JOIN),
+                    MIB.count(1024, "MiB of values to store before the member joins").from(0));
+
+    private static final Selection STORE =
+            new Selection(
+                    "store",
+"""
+Measures what a large store costs in memory, disk, restart and join time.
+Three members of Jangada, with the default memory budget, and then of etcd
+store values of 1 KiB, once for each number of keys. Last, puts and gets on
+data that fits the cache are compared with Jangada's in-memory store.\
+""",
+                    List.of(Row.STORE, Row.HOT_KEYS),
+                    KEYS.count(500_000, "Number of keys; 0 skips the comparison with etcd").from(0),
+                    Flag.SCALE.count(10, "Repeat with this many times the keys; 1 skips that"),
+                    TIMES.count(3, "Number of restarts of each kind"),
+                    SECONDS.seconds(
+                                    20,
+                                    "Duration of each measurement of puts and gets; 0 skips them")
+                            .from(0),
+                    WARMUP.seconds(90, "Seconds of load before those").from(0),
+                    Flag.HOT_KEYS
+                            .count(
+                                    25_000,
+                                    "Number of keys in the comparison with the in-memory store. The"
+                                            + " default fits the store's cache")
+                            .upTo(ClosedLoopLoad.KEYS));
+
+    private static final Selection RANGES =
+            new Selection(
+                    "ranges",
+"""
+Times lists, counts, locks and watched updates on one member, beside etcd.
+A wrong answer fails the run; a missed target is marked in the table.\
+""",
+                    List.of(Row.RANGES),
+                    KEYS.count(100_000, "Number of keys, a multiple of 1,000").upTo(10_000_000),
+                    TIMES.count(10, "Repeat with N times the keys, unless N is 1").upTo(100),
+                    VALUE_BYTES.count(256, "Size of each value").upTo(10_000),
+                    SECONDS.seconds(2, "Least duration of each measurement").from(0),
+                    WARMUP.seconds(10, "Seconds for which Jangada runs each row first").from(0),
+                    Flag.ROW.list(
+                            RangeBench.Work.class,
+                            "Run only these rows: ${COMPLETION-CANDIDATES} (default: all)."));
+
+    private static final Selection GROUPS =
+            new Selection(
+                    "groups",
+"""
+Measures three hosts with many Raft groups: idle, after a kill, and under load.
+A lost write fails the run; a missed target is marked in the table.\
+""",
+                    List.of(Row.RATE, Row.HOSTS),
+                    Flag.GROUPS.count(1000, "Number of idle groups").upTo(10_000),
+                    TIMES.count(10, "Repeat with N times the groups, unless N is 1"),
+                    Flag.BUSY_GROUPS.count(100, "Number of groups under load").upTo(1000),
+                    SECONDS.seconds(3, "Duration of each measurement of a rate"),
+                    WARMUP.seconds(20, "Seconds of warm-up, and of idling"));
+
+    private static final Selection CAPACITY =
+            new Selection(
+                    "capacity",
+"""
+Fills one member with far more data than its default memory budget.
+The member is then restarted, backed up, deleted and restored. The command
+prints the time and the peak resident memory of each step, and fails if the
+restored store differs.\
+""",
+                    List.of(Row.CAPACITY),
+                    MIB.count(20_480, "Size of the values together, in MiB").upTo(CAPACITY_MIB_MAX),
+                    VALUE_BYTES.count(8192, "Size of each value").upTo(StoreFiller.TXN_BYTES_MAX));
+
+    private static final Selection MICRO =
+            new Selection(
+                    "micro",
+"""
+Runs JMH microbenchmarks of single components.
+StepBench measures the Raft core, JournalBench the write-ahead log and
+StoreBench the key-value store.\
+""",
+                    List.of(Row.MICRO),
+                    Flag.NAME.optional(
+                            String.class,
+                            "Run only the benchmarks whose name matches this regular expression"
+                                    + " (default: all)."),
+                    SECONDS.seconds(2, "Duration of each JMH iteration in seconds"),
+                    Flag.FORKS.count(1, "Number of fresh JVMs for each benchmark").from(0));
+
+    static final List<Selection> SUBCOMMANDS =
+            List.of(
+                    TARGETS, COUNTS, LIBRARY, IMAGE, OVERLOAD, FAILOVER, HANDOVER, FAULTS, RESTART,
+                    JOIN, STORE, RANGES, GROUPS, CAPACITY, MICRO);
+
+    private Selections() {}
+
+    /** Adds the flags of the rows that run on a cluster of each product. */
+    private static Setting[] withComparison(Setting... others) {
+        return Stream.concat(
+                        Stream.of(
+                                SECONDS.seconds(3, "Duration of each warm measurement in seconds"),
+                                Flag.PAIRS.count(
+                                        2,
+                                        "Number of measurements of each product under load; the"
+                                                + " library always gets two"),
+                                WARMUP.seconds(
+                                        30,
+                                        "Seconds of load on Jangada before the first measurement."
+                                            + " The library gets a third, and a row with its own"
+                                            + " cluster half"),
+                                KEYS.count(ClosedLoopLoad.KEYS, "Number of keys")),
+                        Stream.of(others))
+                .toArray(Setting[]::new);
+    }
+}

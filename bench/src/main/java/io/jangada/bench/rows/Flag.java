@@ -1,0 +1,68 @@
+package io.jangada.bench.rows;
+
+import java.util.Locale;
+
+/** The flags that rows read. Each subcommand gives those of its rows a default and a help text. */
+public enum Flag {
+    BASELINE("DIR"),
+    BUSY_GROUPS("N"),
+    CHART("FILE"),
+    CLIENTS("N"),
+    ELECTION_TIMEOUT("MS"),
+    FORKS("N"),
+    GROUPS("N"),
+    HOT_KEYS("N"),
+    IDLE_SECONDS("S"),
+    JSON("FILE"),
+    KEYS("N"),
+    KILLS("N"),
+    LOG_MIB("MIB"),
+    MIB("MIB"),
+    /** The only argument without a flag's name. */
+    NAME("NAME"),
+    PAIRS("N"),
+    RECORD(""),
+    REPORT(""),
+    RESULTS("FILE"),
+    ROW("ROW"),
+    SCALE("N"),
+    SECONDS("S"),
+    START_SECONDS("S"),
+    STARTS("N"),
+    TIMES("N"),
+    VALUE_BYTES("N"),
+    WARMUP("S"),
+    WITHOUT_ETCD("");
+
+    final String text = "--" + name().toLowerCase(Locale.ROOT).replace('_', '-');
+    final String placeholder;
+
+    Flag(String placeholder) {
+        this.placeholder = placeholder;
+    }
+
+    /** A whole number from 1 on. {@code help} is a sentence without its full stop. */
+    public Setting count(int fallback, String help) {
+        return withDefault(int.class, fallback, help).from(1);
+    }
+
+    /** A positive number of seconds. */
+    public Setting seconds(int fallback, String help) {
+        return withDefault(double.class, fallback, help).from(Double.MIN_VALUE);
+    }
+
+    private Setting withDefault(Class<?> type, int fallback, String help) {
+        return new Setting(
+                this, type, false, "" + fallback, help + " (default: " + fallback + ").");
+    }
+
+    /** A value without a default; {@code boolean} makes it a switch. */
+    public Setting optional(Class<?> type, String help) {
+        return new Setting(this, type, false, null, help);
+    }
+
+    /** Values that are separated by commas. */
+    public Setting list(Class<?> type, String help) {
+        return new Setting(this, type, true, null, help);
+    }
+}

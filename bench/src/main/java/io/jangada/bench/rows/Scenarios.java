@@ -1,0 +1,357 @@
+package io.jangada.bench.rows;
+
+import static io.jangada.bench.load.ClosedLoopLoad.OperationKind.GET;
+import static io.jangada.bench.load.ClosedLoopLoad.OperationKind.PUT;
+import static io.jangada.bench.rows.Flag.BUSY_GROUPS;
+import static io.jangada.bench.rows.Flag.CLIENTS;
+import static io.jangada.bench.rows.Flag.KEYS;
+import static io.jangada.bench.rows.Flag.MIB;
+import static io.jangada.bench.rows.Flag.SECONDS;
+import static io.jangada.bench.rows.Flag.TIMES;
+import static io.jangada.bench.rows.Flag.VALUE_BYTES;
+import static io.jangada.bench.rows.Flag.WARMUP;
+
+import io.jangada.bench.cluster.ExternalCommands;
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.counts.Ceilings;
+import io.jangada.bench.counts.Count;
+import io.jangada.bench.counts.CountsBench;
+import io.jangada.bench.faults.Fault;
+import io.jangada.bench.faults.FaultSandbox;
+import io.jangada.bench.library.GroupRateBench;
+import io.jangada.bench.library.HostBench;
+import io.jangada.bench.library.LibraryBench;
+import io.jangada.bench.library.LibraryReport;
+import io.jangada.bench.load.ClosedLoopLoad;
+import io.jangada.bench.load.RangeLoad;
+import io.jangada.bench.micro.JournalBench;
+import io.jangada.bench.report.BenchOutput;
+import io.jangada.bench.report.Figure;
+import io.jangada.bench.report.LoadMeasurement;
+import io.jangada.bench.report.Paired;
+import io.jangada.bench.scenario.CapacityBench;
+import io.jangada.bench.scenario.ClusterBench;
+import io.jangada.bench.scenario.ClusterBench.BenchWorkload;
+import io.jangada.bench.scenario.ClusterBenchReport;
+import io.jangada.bench.scenario.FailoverBench;
+import io.jangada.bench.scenario.FirstCallsBench;
+import io.jangada.bench.scenario.FirstCallsBench.FirstCalls;
+import io.jangada.bench.scenario.HandoverBench;
+import io.jangada.bench.scenario.JoinBench;
+import io.jangada.bench.scenario.LargeStoreBench;
+import io.jangada.bench.scenario.OverloadBench;
+import io.jangada.bench.scenario.OverloadResult;
+import io.jangada.bench.scenario.RangeBench;
+import io.jangada.bench.scenario.RestartBench;
+import io.jangada.bench.scenario.SnapshotBench;
+
+import org.openjdk.jmh.runner.Runner;
+import org.openjdk.jmh.runner.RunnerException;
+import org.openjdk.jmh.runner.options.OptionsBuilder;
+import org.openjdk.jmh.runner.options.TimeValue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The rows that start their own processes. Those whose results are no pairs of numbers print them,
+ * and return no figures.
+ */
+final class Scenarios {
+    /** The store and its backup, with the overhead of both. */
+    private static final double CAPACITY_DISK_FACTOR = 2.5;
+
+    /** Four members with etcd's overhead, and a snapshot on its way to the fourth. */
+    private static final long STORE_DISK_BYTES_PER_KEY = 8 << 10;
+
+    /** What the three members of a jraft group preallocate, with some room. */
+    private static final long JRAFT_GROUP_BYTES = 64 << 20;
+
+    /** Few groups have larger files. */
+    private static final long GROUP_RATE_BASE_BYTES = 1 << 30;
+
+    private static final int GROUPS_MAX = 10_000;
+
+    private interface ProductRun<T> {
+        T take(ServerProduct product, Path directory) throws IOException, InterruptedException;
+    }
+
+    private Scenarios() {}
+
+    /** Measures Jangada and then etcd. */
+    private static <T> Paired<T> inTurn(BenchRun run, ProductRun<T> bench)
+            throws IOException, InterruptedException {
+        return Paired.measure(
+                1,
+                ServerProduct.JANGADA,
+                ServerProduct.ETCD,
+                product -> run.folder.use(data -> bench.take(product, data)));
+    }
+
+    static List<Figure> firstCalls(BenchRun run) throws IOException, InterruptedException {
+        Path baseline = run.settings.file(Flag.BASELINE);
+        List<FirstCalls> ours = new ArrayList<>();
+        List<FirstCalls> etcd = new ArrayList<>();
+        List<FirstCalls> older = new ArrayList<>();
+        ProductRun<FirstCalls> bench =
+                (product, data) -> FirstCallsBench.run(product, product.command(), data);
+        var _ =
+                run.folder.use(
+                        data -> bench.take(ServerProduct.ETCD, data)); // This warms the client up.
+        for (int i = 0; i < run.settings.count(Flag.STARTS); i++) {
+            Paired<FirstCalls> both = inTurn(run, bench);
+            ours.addAll(both.ours());
+            etcd.addAll(both.theirs());
+            if (baseline != null) {
+                List<String> command =
+                        ServerProduct.jangada(baseline.resolve("jangada").toString());
+                older.add(
+                        run.folder.use(
+                                data -> FirstCallsBench.run(ServerProduct.JANGADA, command, data)));
+            }
+        }
+        return TargetFigures.firstCalls(ours, etcd, older);
+    }
+
+    static List<Figure> library(BenchRun run) throws IOException, InterruptedException {
+        var bench =
+                new LibraryBench(run.settings.seconds(SECONDS), run.settings.seconds(WARMUP) / 3);
+        return TargetFigures.library(run.folder.use(bench::run));
+    }
+
+    /** A measurement is three times as long as usual, so that it spans uploads. */
+    static List<Figure> backup(BenchRun run) throws IOException, InterruptedException {
+        Settings settings = run.settings;
+        return run.folder.use(data -> {
+            Path with = Files.createDirectory(data.resolve("with"));
+            Path without = Files.createDirectory(data.resolve("without"));
+            String target = data.resolve("target").toString();
+            Paired<LoadMeasurement> measured;
+            try (var ours =
+                            ProcessCluster.start(
+                                    ServerProduct.JANGADA, with, List.of("--backup-to=" + target));
+                    var plain = ProcessCluster.start(ServerProduct.JANGADA, without, List.of())) {
+                ClosedLoopLoad a = new ClosedLoopLoad(ours, settings.count(KEYS));
+                ClosedLoopLoad b = new ClosedLoopLoad(plain, settings.count(KEYS));
+                b.run(PUT, 100, false, settings.seconds(WARMUP));
+                a.run(PUT, 100, false, settings.seconds(WARMUP));
+                measured =
+                        Paired.measure(
+                                settings.count(Flag.PAIRS),
+                                a,
+                                b,
+                                load -> load.run(PUT, 100, false, 3 * settings.seconds(SECONDS)));
+                BenchOutput.progress("verified " + a.verify() + " and " + b.verify() + " keys");
+            }
+            BenchOutput.progress(
+                    ExternalCommands.run(
+                            List.of(
+                                    ProcessCluster.launcher(),
+                                    "backup",
+                                    "verify",
+                                    "--from",
+                                    target)));
+            return TargetFigures.backup(measured);
+        });
+    }
+
+    static List<Figure> counts(BenchRun run) throws IOException, InterruptedException {
+        List<Count> counts = run.folder.use(CountsBench::run);
+        if (run.settings.isOn(Flag.RECORD)) {
+            Ceilings.record(counts);
+        }
+        return Ceilings.compare(counts);
+    }
+
+    static List<Figure> workloads(BenchRun run) throws IOException, InterruptedException {
+        var rows = ClusterBench.rows(run.settings.list(Flag.ROW, List.of()));
+        var bench = new ClusterBench(run.settings.seconds(SECONDS), run.settings.seconds(WARMUP));
+        var results = run.folder.use(data -> bench.run(data, rows, ServerProduct.ETCD));
+        writeJson(run, ClusterBenchReport.json(results, bench.seconds()));
+        return TargetFigures.workloads(results);
+    }
+
+    static List<Figure> libraryLoads(BenchRun run) throws IOException, InterruptedException {
+        var bench = new LibraryBench(run.settings.seconds(SECONDS), run.settings.seconds(WARMUP));
+        var results = run.folder.use(bench::run);
+        writeJson(run, LibraryReport.json(results, bench.seconds()));
+        return TargetFigures.libraryLoads(results);
+    }
+
+    private static void writeJson(BenchRun run, String json) throws IOException {
+        Path file = run.settings.file(Flag.JSON);
+        if (file != null) {
+            Files.writeString(file, json + "\n");
+        }
+    }
+
+    static List<Figure> image(BenchRun run) throws IOException, InterruptedException {
+        Settings settings = run.settings;
+        var bench =
+                new SnapshotBench(
+                        settings.count(MIB),
+                        settings.count(CLIENTS),
+                        settings.seconds(WARMUP),
+                        settings.seconds(SECONDS),
+                        settings.count(Flag.LOG_MIB));
+        return TargetFigures.image(run.folder.use(bench::run));
+    }
+
+    static List<Figure> overload(BenchRun run) throws IOException, InterruptedException {
+        var bench =
+                new OverloadBench(
+                        run.settings.seconds(SECONDS),
+                        run.settings.list(TIMES, OverloadBench.DEFAULT_MULTIPLES),
+                        1);
+        StringBuilder table = new StringBuilder(OverloadResult.header());
+        for (ServerProduct product : List.of(ServerProduct.JANGADA, ServerProduct.ETCD)) {
+            if (product == ServerProduct.JANGADA || !run.settings.isOn(Flag.WITHOUT_ETCD)) {
+                table.append(run.folder.use(data -> bench.run(product, data)).table());
+            }
+        }
+        System.out.print(table);
+        return List.of();
+    }
+
+    static List<Figure> kills(BenchRun run) throws IOException, InterruptedException {
+        Settings settings = run.settings;
+        var bench =
+                new FailoverBench(
+                        settings.count(TIMES),
+                        settings.count(CLIENTS),
+                        settings.seconds(WARMUP),
+                        settings.count(Flag.ELECTION_TIMEOUT));
+        return TargetFigures.kills(run.folder.use(bench::run));
+    }
+
+    static List<Figure> handover(BenchRun run) throws IOException, InterruptedException {
+        var bench = new HandoverBench(run.settings.count(TIMES), run.settings.seconds(WARMUP));
+        return TargetFigures.handover(run.folder.use(bench::run));
+    }
+
+    static List<Figure> faults(BenchRun run) throws IOException, InterruptedException {
+        FaultSandbox.requirePrerequisites();
+        FaultSandbox.run(run.folder.create(), run.settings.list(Flag.ROW, List.of(Fault.values())));
+        return List.of();
+    }
+
+    static List<Figure> restart(BenchRun run) throws IOException, InterruptedException {
+        return TargetFigures.restart(
+                inTurn(
+                        run,
+                        new RestartBench(run.settings.count(MIB), run.settings.count(TIMES))::run));
+    }
+
+    static List<Figure> join(BenchRun run) throws IOException, InterruptedException {
+        return TargetFigures.join(inTurn(run, new JoinBench(run.settings.count(MIB))::run));
+    }
+
+    static List<Figure> store(BenchRun run) throws IOException, InterruptedException {
+        long keys = run.settings.count(KEYS);
+        int scale = run.settings.count(Flag.SCALE);
+        if (keys == 0) {
+            return List.of();
+        }
+        run.folder.requireFreeBytes(
+                (double) keys * scale * STORE_DISK_BYTES_PER_KEY, "lower --scale");
+        var bench = new LargeStoreBench(run.settings.count(TIMES));
+        // The larger store goes first, so that a machine that cannot hold it fails early.
+        var large = inTurn(run, (product, data) -> bench.run(product, keys * scale, data));
+        List<Figure> figures = new ArrayList<>(TargetFigures.store(keys * scale, large));
+        if (scale > 1) {
+            var small = inTurn(run, (product, data) -> bench.run(product, keys, data));
+            figures.addAll(TargetFigures.store(keys, small));
+            figures.addAll(
+                    TargetFigures.storeGrowth(scale, new Paired<>(large.ours(), small.ours())));
+        }
+        return figures;
+    }
+
+    static List<Figure> hotKeys(BenchRun run) throws IOException, InterruptedException {
+        Settings settings = run.settings;
+        if (settings.seconds(SECONDS) == 0) {
+            return List.of();
+        }
+        var rows = List.of(new BenchWorkload(PUT, 100, false), new BenchWorkload(GET, 100, false));
+        var bench =
+                new ClusterBench(
+                        settings.seconds(SECONDS),
+                        settings.seconds(WARMUP),
+                        settings.count(Flag.HOT_KEYS));
+        return TargetFigures.hotKeys(
+                run.folder.use(data -> bench.run(data, rows, ServerProduct.JANGADA_IN_MEMORY)));
+    }
+
+    static List<Figure> ranges(BenchRun run) throws IOException, InterruptedException {
+        Settings settings = run.settings;
+        int keys = settings.count(KEYS);
+        if (keys % (2 * RangeLoad.PAGE) != 0) {
+            throw new IllegalArgumentException("--keys must be a multiple of 1,000, was " + keys);
+        }
+        var works = settings.list(Flag.ROW, List.of(RangeBench.Work.values()));
+        var bench =
+                new RangeBench(
+                        works,
+                        keys,
+                        settings.count(TIMES),
+                        settings.count(VALUE_BYTES),
+                        settings.seconds(SECONDS),
+                        settings.seconds(WARMUP));
+        return run.folder.use(bench::run);
+    }
+
+    static List<Figure> groupRate(BenchRun run) throws IOException, InterruptedException {
+        int groups = run.settings.count(BUSY_GROUPS);
+        run.folder.requireFreeBytes(
+                GROUP_RATE_BASE_BYTES + (double) groups * JRAFT_GROUP_BYTES, "lower --busy-groups");
+        return run.folder.use(
+                new GroupRateBench(
+                                groups, run.settings.seconds(SECONDS), run.settings.seconds(WARMUP))
+                        ::run);
+    }
+
+    static List<Figure> hosts(BenchRun run) throws IOException, InterruptedException {
+        int groups = run.settings.count(Flag.GROUPS);
+        int times = run.settings.count(TIMES);
+        if (times > GROUPS_MAX / groups) {
+            throw new IllegalArgumentException(
+                    "--times must be from 1 to %d, was %d".formatted(GROUPS_MAX / groups, times));
+        }
+        return run.folder.use(new HostBench(groups, times, run.settings.seconds(WARMUP))::run);
+    }
+
+    static List<Figure> capacity(BenchRun run) throws IOException, InterruptedException {
+        long bytes = (long) run.settings.count(MIB) << 20;
+        int valueBytes = run.settings.count(VALUE_BYTES);
+        run.folder.requireFreeBytes(CAPACITY_DISK_FACTOR * bytes, "lower --mib");
+        long keys = Math.ceilDiv(bytes, valueBytes);
+        return TargetFigures.capacity(
+                keys, run.folder.use(data -> CapacityBench.run(data, keys, valueBytes)));
+    }
+
+    static List<Figure> micro(BenchRun run) throws IOException, InterruptedException {
+        TimeValue time = TimeValue.milliseconds((long) (run.settings.seconds(SECONDS) * 1000));
+        var options =
+                new OptionsBuilder()
+                        .include("io\\.jangada\\.bench\\.micro\\..*" + run.settings.text(Flag.NAME))
+                        .forks(run.settings.count(Flag.FORKS))
+                        .warmupTime(time)
+                        .measurementTime(time)
+                        .shouldFailOnError(true);
+        return run.folder.use(data -> {
+            try {
+                new Runner(
+                                options.jvmArgsAppend("-D" + JournalBench.DIRECTORY + "=" + data)
+                                        .build())
+                        .run();
+                return List.of();
+            } catch (RunnerException failed) {
+                throw new IOException(failed.getMessage(), failed);
+            }
+        });
+    }
+}
