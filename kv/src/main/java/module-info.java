@@ -8,6 +8,8 @@ module io.jangada.kv {
     exports io.jangada.kv.engine;
     exports io.jangada.kv.internal.lease to
             io.jangada.database;
+    exports io.jangada.kv.internal.record to
+            io.jangada.database;
     exports io.jangada.kv.internal.salvage to
             io.jangada.database;
 }

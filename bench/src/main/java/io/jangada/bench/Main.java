@@ -54,7 +54,7 @@ public final class Main implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Settings settings = Settings.validate(selection.allSettings(), spec);
-        List<Row> rows = selection.select(settings);
+        List<Row> rows = select(settings);
         TargetResults results = new TargetResults(settings.file(Flag.RESULTS));
         if (settings.isOn(Flag.REPORT)) {
             if (results.figures().isEmpty()) {
@@ -68,6 +68,18 @@ public final class Main implements Callable<Integer> {
         report(results.figures(), settings);
         failures.forEach(BenchOutput::progress);
         return failures.isEmpty() ? 0 : 1;
+    }
+
+    /** An unknown row of {@code groups} is a usage error, with exit code 2, as it was released. */
+    private List<Row> select(Settings settings) {
+        try {
+            return selection.select(settings);
+        } catch (IllegalArgumentException unknown) {
+            throw selection.name().equals("groups")
+                    ? new CommandLine.ParameterException(
+                            spec.commandLine(), unknown.getMessage(), unknown)
+                    : unknown;
+        }
     }
 
     private static void report(List<Figure> figures, Settings settings) throws IOException {

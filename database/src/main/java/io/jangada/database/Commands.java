@@ -252,7 +252,7 @@ public final class Commands {
      * @throws MalformedCommand if these bytes are not a command of a known version and type
      */
     static DecodedCommand decode(Bytes bytes) {
-        FieldDecoder from = new FieldDecoder(bytes.buffer(), MalformedCommand::new);
+        FieldDecoder from = new FieldDecoder(bytes, MalformedCommand::new);
         int version = from.oneByte();
         if (version != VERSION && version != VERSION_WITH_LEASES) {
             throw from.malformed("unknown format version " + version);

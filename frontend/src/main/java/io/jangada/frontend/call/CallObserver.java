@@ -39,11 +39,12 @@ public interface CallObserver {
 
     /** Returns the size in protobuf's encoding of a request or a response. */
     static int bytesOf(Object message) {
-        return switch (message) {
-            case MessageLite whole -> whole.getSerializedSize();
-            case MessageBatch batch -> batch.bytes();
-            case StreamedMessage streamed -> streamed.bytes();
-            default -> 0;
-        };
+        // A switch over types would make a member's first call wait for a generated class.
+        if (message instanceof MessageLite whole) {
+            return whole.getSerializedSize();
+        }
+        return message instanceof MessageBatch batch
+                ? batch.bytes()
+                : ((StreamedMessage) message).bytes();
     }
 }

@@ -137,11 +137,10 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
     }
 
     private static long sizeOf(Object message) {
-        return switch (message) {
-            case MessageLite whole -> whole.getSerializedSize();
-            case MessageBatch batch -> batch.encodedBytes();
-            default -> READY_BYTES;
-        };
+        if (message instanceof MessageBatch batch) {
+            return batch.encodedBytes();
+        }
+        return message instanceof MessageLite whole ? whole.getSerializedSize() : READY_BYTES;
     }
 
     private void onSent(long bytes) {

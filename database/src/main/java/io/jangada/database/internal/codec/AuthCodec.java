@@ -104,8 +104,7 @@ public final class AuthCodec {
         if (entry.isEmpty() || entry.at(0) != WITH_CALLER) {
             return new CallerAndCommand(Caller.ANONYMOUS, entry);
         }
-        FieldDecoder from =
-                new FieldDecoder(entry.slice(1, entry.size()).buffer(), MalformedCommand::new);
+        FieldDecoder from = new FieldDecoder(entry.slice(1, entry.size()), MalformedCommand::new);
         Caller caller = new Caller(readText(from), from.unsigned());
         return new CallerAndCommand(
                 caller, entry.slice(entry.size() - from.remaining(), entry.size()));
@@ -157,8 +156,7 @@ public final class AuthCodec {
     }
 
     public static AuthCommand decode(Bytes bytes) {
-        FieldDecoder from =
-                new FieldDecoder(bytes.slice(1, bytes.size()).buffer(), MalformedCommand::new);
+        FieldDecoder from = new FieldDecoder(bytes.slice(1, bytes.size()), MalformedCommand::new);
         int type = from.oneByte();
         AuthCommand command =
                 switch (type) {

@@ -3,8 +3,9 @@ package io.jangada.database.internal.codec;
 import io.jangada.kv.Key;
 import io.jangada.kv.Span;
 import io.jangada.kv.Value;
+import io.jangada.kv.internal.record.ApiAccess;
+import io.jangada.raft.Bytes;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -13,16 +14,25 @@ import java.util.function.Supplier;
 /**
  * Reads the varints and byte strings of a command or snapshot record. It accepts only what {@link
  * FieldEncoder} writes, and allocates at most a small multiple of the input size.
- *
- * @param errorFactory creates the exception to throw from a description of the error
  */
-public record FieldDecoder(ByteBuffer source, Function<String, RuntimeException> errorFactory) {
+public final class FieldDecoder {
+    private final Bytes source;
+    private final Function<String, RuntimeException> errorFactory;
+    private int position;
+
+    /**
+     * @param errorFactory creates the exception to throw from a description of the error
+     */
+    public FieldDecoder(Bytes source, Function<String, RuntimeException> errorFactory) {
+        this.source = source;
+        this.errorFactory = errorFactory;
+    }
 
     public int oneByte() {
-        if (!source.hasRemaining()) {
+        if (remaining() == 0) {
             throw malformed("unexpected end of input");
         }
-        return Byte.toUnsignedInt(source.get());
+        return Byte.toUnsignedInt(source.at(position++));
     }
 
     /** Reads a byte in which only the bits of {@code known} may be set. */
@@ -86,7 +96,7 @@ public record FieldDecoder(ByteBuffer source, Function<String, RuntimeException>
     /** Reads a length, or a number of items of at least one byte each. */
     public int count() {
         long count = unsigned();
-        if (count < 0 || count > source.remaining()) {
+        if (count < 0 || count > remaining()) {
             throw malformed(
                     "count " + Long.toUnsignedString(count) + " exceeds the remaining input");
         }
@@ -94,21 +104,18 @@ public record FieldDecoder(ByteBuffer source, Function<String, RuntimeException>
     }
 
     public Key key() {
-        return byteString(Key::copyOf);
+        int size = count();
+        return size == 0 ? Key.EMPTY : ApiAccess.get().key(copy(size));
     }
 
     public Value value() {
-        return byteString(Value::copyOf);
+        int size = count();
+        return size == 0 ? Value.EMPTY : ApiAccess.get().value(copy(size));
     }
 
-    /** Narrows the source to the string for the copy, which saves a slice. */
-    private <T> T byteString(Function<ByteBuffer, T> copyOf) {
-        int size = count();
-        int limit = source.limit();
-        int end = source.position() + size;
-        T copy = copyOf.apply(source.limit(end));
-        source.limit(limit).position(end);
-        return copy;
+    private byte[] copy(int size) {
+        position += size;
+        return source.slice(position - size, position).toArray();
     }
 
     public Span span() {
@@ -117,17 +124,17 @@ public record FieldDecoder(ByteBuffer source, Function<String, RuntimeException>
 
     /** The number of unread bytes. */
     public int remaining() {
-        return source.remaining();
+        return source.size() - position;
     }
 
     /** Checks that all input was read. */
     public void requireEnd() {
-        if (source.hasRemaining()) {
-            throw malformed(source.remaining() + " unexpected trailing bytes");
+        if (remaining() > 0) {
+            throw malformed(remaining() + " unexpected trailing bytes");
         }
     }
 
     public RuntimeException malformed(String what) {
-        return errorFactory.apply(what + ", before byte " + source.position());
+        return errorFactory.apply(what + ", before byte " + position);
     }
 }

@@ -96,8 +96,7 @@ public final class ResultFormat {
     public static Result decode(Bytes bytes) {
         FieldDecoder from =
                 new FieldDecoder(
-                        bytes.buffer(),
-                        what -> new IllegalArgumentException("malformed result: " + what));
+                        bytes, what -> new IllegalArgumentException("malformed result: " + what));
         int type = from.oneByte();
         Result result =
                 type == REFUSAL ? from.oneOf(REFUSALS, "refusal") : readAnswer(type, 1, from);

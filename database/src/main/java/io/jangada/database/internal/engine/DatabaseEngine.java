@@ -93,7 +93,7 @@ public final class DatabaseEngine {
             throw EngineException.corruption("the store has no " + name + " record", null);
         }
         return new FieldDecoder(
-                ByteBuffer.wrap(value),
+                Bytes.owned(value),
                 what ->
                         EngineException.corruption(
                                 "the store's " + name + " record is malformed: " + what, null));

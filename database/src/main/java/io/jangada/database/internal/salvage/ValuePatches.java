@@ -45,7 +45,7 @@ final class ValuePatches {
 
     /** Returns no pieces for a malformed message, or one of a later release. */
     static List<Piece> decode(Bytes message) {
-        FieldDecoder from = new FieldDecoder(message.buffer(), IllegalArgumentException::new);
+        FieldDecoder from = new FieldDecoder(message, IllegalArgumentException::new);
         List<Piece> pieces = new ArrayList<>();
         try {
             boolean known = from.oneByte() == FORMAT;

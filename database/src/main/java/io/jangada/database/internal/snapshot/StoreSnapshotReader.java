@@ -73,7 +73,8 @@ public final class StoreSnapshotReader {
                 break;
             }
             int start = buffer.position() + Integer.BYTES;
-            readRecord(buffer.slice(start, size));
+            // The decoder copies whatever outlasts the record.
+            readRecord(Bytes.owned(buffer.array()).slice(start, start + size));
             buffer.position(start + size);
         }
         if (buffer.position() > 0) {
@@ -83,12 +84,12 @@ public final class StoreSnapshotReader {
         }
     }
 
-    private void readRecord(ByteBuffer bytes) {
+    private void readRecord(Bytes bytes) {
         FieldDecoder from = new FieldDecoder(bytes, StoreSnapshotReader::malformed);
         if (ended) {
             throw from.malformed("a record follows the end marker");
         }
-        int preamble = !headerRead && !authRead && bytes.hasRemaining() ? bytes.get(0) : 0;
+        int preamble = !headerRead && !authRead && !bytes.isEmpty() ? bytes.at(0) : 0;
         if (preamble == StoreSnapshotWriter.EVENT_ORDER) {
             from.oneByte();
             sink.eventOrder(readEventOrder(from));
@@ -105,7 +106,7 @@ public final class StoreSnapshotReader {
         } else if (leasesLeft > 0) {
             leasesLeft--;
             sink.lease(new Lease(from.signed(), from.signed(), from.signed(), from.signed()));
-        } else if (bytes.hasRemaining()) {
+        } else if (from.remaining() > 0) {
             sink.version(readVersion(from));
         } else {
             ended = true;

@@ -267,8 +267,8 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             Result result = database.apply(index, command, budget);
             tokens.dropInvalidated();
             counters.recordApply(Commands.name(command), result, System.nanoTime() - startNanos);
-            for (ApplyListener listener : listeners) {
-                listener.commandApplied(index, command, result);
+            for (int i = 0; i < listeners.size(); i++) {
+                listeners.get(i).commandApplied(index, command, result);
             }
             return result;
         }
