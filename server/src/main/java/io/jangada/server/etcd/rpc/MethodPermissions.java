@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Decides who may call a method at all. The permissions for keys are the services' concern.
+ * Checks that the caller may use a method. The services check the permissions for keys.
  *
  * @param strict whether only root may make any call but a health check until authentication is
  *     enabled

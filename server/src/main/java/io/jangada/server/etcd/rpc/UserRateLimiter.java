@@ -76,7 +76,7 @@ public final class UserRateLimiter {
         return !rate.isUnlimited() && !user.equals(AuthStore.ROOT) && isKnown(user);
     }
 
-    /** Serves the call of a user whom the rate {@link #limits}, or refuses it. */
+    /** Serves or refuses a call. Use it only if {@link #limits} is true for its user. */
     void serveWithinRate(ServiceCall call, String user) {
         if (!call.method().hasSingleRequest()) {
             new Pacer(call, bucketOf(user)).start();
