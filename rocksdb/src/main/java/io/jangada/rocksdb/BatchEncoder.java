@@ -56,11 +56,14 @@ final class BatchEncoder {
                 : addEach(batch, (int) Math.min(bytesMax, Integer.MAX_VALUE));
     }
 
-    /** RocksDB copies the whole array, so the last one serves only a batch of about its size. */
+    /**
+     * RocksDB copies the whole array, so the last one serves only a batch of about its size, which
+     * may be a little larger.
+     */
     private byte[] arrayFor(int bytes) {
         byte[] array = lastArray.get();
         if (array == null || array.length < bytes || array.length > bytes + bytes / 4) {
-            array = new byte[bytes];
+            array = new byte[bytes + bytes / 8];
             lastArray = new WeakReference<>(array);
         }
         return array;

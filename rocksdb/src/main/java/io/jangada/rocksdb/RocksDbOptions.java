@@ -143,8 +143,6 @@ final class RocksDbOptions implements AutoCloseable {
     /** The settings of {@link Table#KEYS} for which the Java API has no method. */
     private static ColumnFamilyOptions keyOptions() {
         Properties settings = new Properties();
-        // A batch is sorted, so each insert searches from the last one of its kind of record.
-        settings.setProperty("memtable_insert_with_hint_prefix_extractor", "capped:1");
         // A compaction holds a file's whole index in memory, uncompressed. With long keys that is
         // far more than the compressed data, by which alone RocksDB would end the file.
         settings.setProperty("target_file_size_is_upper_bound", "true");

@@ -70,7 +70,7 @@ public final class Guard {
 
     /** Checks a read, or one operation of a transaction. */
     public @Nullable Refusal checkOperation(Caller caller, Operation operation, Store store) {
-        return checkOperation(caller, operation, store, new TreeSet<>());
+        return isEnabled() ? checkOperation(caller, operation, store, new TreeSet<>()) : null;
     }
 
     /**

@@ -16,22 +16,14 @@ public final class WriteBatch {
     private static final int CAPACITY_MIN = 8;
 
     // One slot of each array for each write.
-    private Table[] tables;
-    private byte[][] keys;
-    private byte[] @Nullable [] values;
+    private Table[] tables = {};
+    private byte[][] keys = {};
+    private byte[] @Nullable [] values = {};
     private int size;
     private long bytes;
 
-    public WriteBatch() {
-        this(0);
-    }
-
-    /** Creates a batch that holds {@code capacity} writes, not negative, before it has to grow. */
-    public WriteBatch(int capacity) {
-        tables = new Table[capacity];
-        keys = new byte[capacity][];
-        values = new byte[capacity][];
-    }
+    /** Creates an empty batch. */
+    public WriteBatch() {}
 
     /** One put or delete. */
     public static final class Write {

@@ -293,10 +293,7 @@ public final class EngineVersionStorage implements VersionStorage {
 
     @Override
     public void endRevision(long revision, long discardedBytes) {
-        buffer.put(
-                Table.CHANGES,
-                summaryKey,
-                Records.encode(new Records.Summary(revisionChanges, discardedBytes, false)));
+        versionRecords.writeSummary(summaryKey, revisionChanges, discardedBytes);
         revisionChanges = 0;
         completedRevision = revision;
     }

@@ -8,22 +8,19 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import java.util.Iterator;
-import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 
 /**
  * A sorted map for one writer and any number of readers, without a lock. A key above all others is
- * appended to an array, which takes one comparison. Only the keys that arrive out of order go into
- * a skip list. No key is in both, and none is ever removed.
+ * appended to an array, which takes one comparison. The keys that arrive out of order go into
+ * {@link UnsortedRecords}. No key is in both, and none is ever removed.
  */
 final class BufferedTable {
 
     private static final int CAPACITY_MIN = 8;
     private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(byte[][].class);
 
-    private final ConcurrentSkipListMap<byte[], byte[]> inserted =
-            new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+    private final UnsortedRecords inserted;
 
     /** Each key, followed by its value or by null. A larger copy replaces the full array. */
     private volatile byte[] @Nullable [] appended;
@@ -31,16 +28,19 @@ final class BufferedTable {
     /** The records in {@link #appended}. A reader takes this first, and then the array. */
     private volatile int count;
 
-    /**
-     * @param capacity how many keys are expected to arrive in order
-     */
-    BufferedTable(int capacity) {
-        appended = new byte[2 * Math.max(capacity, CAPACITY_MIN)][];
+    BufferedTable() {
+        this(0, 0);
+    }
+
+    /** Takes how many keys are expected to arrive in order, and how many out of order. */
+    private BufferedTable(int inOrder, int outOfOrder) {
+        appended = new byte[2 * Math.max(inOrder, CAPACITY_MIN)][];
+        inserted = new UnsortedRecords(outOfOrder);
     }
 
     /** Returns an empty table for a load like this one's. */
     BufferedTable successor() {
-        return new BufferedTable(count + count / 4);
+        return new BufferedTable(count + count / 4, inserted.size() + inserted.size() / 4);
     }
 
     void put(byte[] key, byte[] value) {
@@ -91,7 +91,7 @@ final class BufferedTable {
     boolean hasKeyIn(byte[] from, byte[] to) {
         int size = count;
         int index = ceiling(from, size);
-        byte[] other = inserted.ceilingKey(from);
+        byte[] other = inserted.sorted().ceilingKey(from);
         return (index < size && Arrays.compareUnsigned(keyAt(index), to) < 0)
                 || (other != null && Arrays.compareUnsigned(other, to) < 0);
     }
@@ -156,9 +156,9 @@ final class BufferedTable {
 
     /** Walks in key order. It sees every write that preceded it, and may see later ones. */
     final class Cursor {
-        private final Iterator<Map.Entry<byte[], byte[]>> rest;
+        private final Iterator<UnsortedRecords.Entry> rest;
         private final int end;
-        private Map.@Nullable Entry<byte[], byte[]> nextInserted;
+        private UnsortedRecords.@Nullable Entry nextInserted;
         private int nextAppended;
 
         /** The current record. */
@@ -170,9 +170,10 @@ final class BufferedTable {
             int size = count;
             nextAppended = ceiling(from, size);
             end = to == null ? size : ceiling(to, size);
+            var sorted = inserted.sorted();
             rest =
-                    (to == null ? inserted.tailMap(from) : inserted.subMap(from, to))
-                            .entrySet()
+                    (to == null ? sorted.tailMap(from) : sorted.subMap(from, to))
+                            .values()
                             .iterator();
             nextInserted = rest.hasNext() ? rest.next() : null;
             key = from;
@@ -181,10 +182,10 @@ final class BufferedTable {
 
         /** Moves to the first or the next record; returns false if there is none. */
         boolean advance() {
-            Map.Entry<byte[], byte[]> other = nextInserted;
+            UnsortedRecords.Entry other = nextInserted;
             while (nextAppended < end
                     && (other == null
-                            || Arrays.compareUnsigned(keyAt(nextAppended), other.getKey()) < 0)) {
+                            || Arrays.compareUnsigned(keyAt(nextAppended), other.key) < 0)) {
                 key = keyAt(nextAppended);
                 byte[] found = valueAt(nextAppended++);
                 if (found != null) {
@@ -195,8 +196,8 @@ final class BufferedTable {
             if (other == null) {
                 return false;
             }
-            key = other.getKey();
-            value = other.getValue();
+            key = other.key;
+            value = other.value;
             nextInserted = rest.hasNext() ? rest.next() : null;
             return true;
         }

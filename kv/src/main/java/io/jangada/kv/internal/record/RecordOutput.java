@@ -11,6 +11,8 @@ public final class RecordOutput {
     private static final VarHandle LONG =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
+    private static final int KEPT_BYTES_MAX = 1 << 10;
+
     private byte[] bytes;
     private int size;
 
@@ -71,8 +73,22 @@ public final class RecordOutput {
         }
     }
 
+    /** Starts another record in the same array, unless a long one has enlarged that. */
+    RecordOutput clear() {
+        size = 0;
+        if (bytes.length > KEPT_BYTES_MAX) {
+            bytes = new byte[KEPT_BYTES_MAX];
+        }
+        return this;
+    }
+
+    /** Like {@link #toArray}, for an output that may be {@linkplain #clear cleared}. */
+    byte[] copy() {
+        return Arrays.copyOf(bytes, size);
+    }
+
     /** The bytes so far, which later writes do not change. */
     public byte[] toArray() {
-        return size == bytes.length ? bytes : Arrays.copyOf(bytes, size);
+        return size == bytes.length ? bytes : copy();
     }
 }

@@ -52,7 +52,7 @@ public final class Records {
     private static final int HAS_PREVIOUS = 1;
     private static final int HAS_LEASE = 2;
 
-    /** Enough for the numbers of most leases. */
+    /** Enough for the numbers of most versions and leases. */
     private static final int NUMBERS_BYTES = 32;
 
     /** A key of {@code CHANGES}. */
@@ -128,13 +128,16 @@ public final class Records {
 
     /** The key of the version that the one with this revision and id replaced. */
     public static byte[] historyKey(Key key, long revision, long id) {
-        return new RecordOutput(1 + varintBytes(key.size()) + key.size() + 2 * Long.BYTES)
-                .putByte(HISTORY)
-                .putVarint(key.size())
-                .putBytes(ApiAccess.get().bytes(key))
-                .putLong(revision)
-                .putLong(id)
-                .toArray();
+        int bytes = 1 + varintBytes(key.size()) + key.size() + 2 * Long.BYTES;
+        return putHistoryKey(new RecordOutput(bytes), key, revision, id).toArray();
+    }
+
+    static RecordOutput putHistoryKey(RecordOutput out, Key key, long revision, long id) {
+        return putKey(out.putByte(HISTORY), key).putLong(revision).putLong(id);
+    }
+
+    private static RecordOutput putKey(RecordOutput out, Key key) {
+        return out.putVarint(key.size()).putBytes(ApiAccess.get().bytes(key));
     }
 
     public static byte[] historyKey(StoredVersion successor) {
@@ -196,7 +199,10 @@ public final class Records {
     }
 
     public static byte[] encode(StoredVersion version) {
-        RecordOutput out = new RecordOutput(encodedBytes(version));
+        return put(new RecordOutput(NUMBERS_BYTES), version).toArray();
+    }
+
+    static RecordOutput put(RecordOutput out, StoredVersion version) {
         out.putByte(
                         (version.hasPrevious() ? HAS_PREVIOUS : 0)
                                 | (version.lease() == 0 ? 0 : HAS_LEASE))
@@ -213,20 +219,7 @@ public final class Records {
         if (version.isInline()) {
             out.putBytes(ApiAccess.get().bytes(requireNonNull(version.value())));
         }
-        return out.toArray();
-    }
-
-    private static int encodedBytes(StoredVersion version) {
-        return 1
-                + varintBytes(version.id())
-                + varintBytes(version.modRevision())
-                + varintBytes(version.version())
-                + (version.isTombstone()
-                        ? 0
-                        : varintBytes(version.modRevision() - version.createRevision())
-                                + varintBytes(version.valueSize()))
-                + (version.lease() == 0 ? 0 : Long.BYTES)
-                + (version.isInline() ? version.valueSize() : 0);
+        return out;
     }
 
     public StoredVersion version(Key key, byte[] record) {
@@ -270,29 +263,18 @@ public final class Records {
      *
      * @param head the encoding of {@code version}
      */
-    static byte[] encodeChange(
-            StoredVersion version, byte[] head, @Nullable StoredVersion replaced) {
-        byte[] key = ApiAccess.get().bytes(version.key());
-        int bytes = varintBytes(key.length) + key.length + head.length;
-        if (replaced == null) {
-            return new RecordOutput(bytes)
-                    .putVarint(key.length)
-                    .putBytes(key)
-                    .putBytes(head)
-                    .toArray();
+    static RecordOutput putChange(
+            RecordOutput out,
+            StoredVersion version,
+            byte[] head,
+            @Nullable StoredVersion replaced) {
+        putKey(out, version.key()).putBytes(head);
+        if (replaced != null) {
+            out.putVarint(version.id() - replaced.id())
+                    .putVarint(version.modRevision() - replaced.modRevision())
+                    .putVarint(replaced.isTombstone() ? 0 : replaced.valueSize() + 1L);
         }
-        long ids = version.id() - replaced.id();
-        long revisions = version.modRevision() - replaced.modRevision();
-        long size = replaced.isTombstone() ? 0 : replaced.valueSize() + 1L;
-        return new RecordOutput(
-                        bytes + varintBytes(ids) + varintBytes(revisions) + varintBytes(size))
-                .putVarint(key.length)
-                .putBytes(key)
-                .putBytes(head)
-                .putVarint(ids)
-                .putVarint(revisions)
-                .putVarint(size)
-                .toArray();
+        return out;
     }
 
     public Change change(Position position, byte[] record) {
@@ -323,12 +305,17 @@ public final class Records {
     }
 
     public static byte[] encode(Summary summary) {
-        return new RecordOutput(
-                        varintBytes(summary.changes) + varintBytes(summary.discardedBytes) + 1)
-                .putVarint(summary.changes)
-                .putVarint(summary.discardedBytes)
-                .putByte(summary.reordered ? 1 : 0)
+        return putSummary(
+                        new RecordOutput(NUMBERS_BYTES),
+                        summary.changes,
+                        summary.discardedBytes,
+                        summary.reordered)
                 .toArray();
+    }
+
+    static RecordOutput putSummary(
+            RecordOutput out, long changes, long discardedBytes, boolean reordered) {
+        return out.putVarint(changes).putVarint(discardedBytes).putByte(reordered ? 1 : 0);
     }
 
     public Summary summary(byte[] record) {

@@ -10,12 +10,16 @@ import io.jangada.kv.internal.record.Records.Position;
 
 import org.jspecify.annotations.Nullable;
 
-/** Writes the records of a version, and takes them back if its command was never committed. */
+/**
+ * Writes the records of a version, and takes them back if its command was never committed. Owned by
+ * the writer.
+ */
 public final class VersionRecords {
 
     private static final byte[] PRESENT = {};
 
     private final WriteBuffer buffer;
+    private final RecordOutput out = new RecordOutput(0);
 
     public VersionRecords(WriteBuffer buffer) {
         this.buffer = buffer;
@@ -26,7 +30,7 @@ public final class VersionRecords {
      * record.
      */
     public byte[] write(@Nullable StoredVersion replaced, StoredVersion version) {
-        byte[] head = Records.encode(version);
+        byte[] head = Records.put(out.clear(), version).copy();
         if (!version.isInline()) {
             buffer.put(
                     Table.VALUES,
@@ -36,14 +40,28 @@ public final class VersionRecords {
         buffer.put(
                 Table.CHANGES,
                 Records.changeKey(version.modRevision(), version.id()),
-                Records.encodeChange(version, head, replaced));
+                Records.putChange(out.clear(), version, head, replaced).copy());
         if (replaced != null) {
             // Before the head, as a reader that sees the new head looks for this record.
-            buffer.put(Table.KEYS, Records.historyKey(version), Records.encode(replaced));
+            byte[] key =
+                    Records.putHistoryKey(
+                                    out.clear(), version.key(), version.modRevision(), version.id())
+                            .copy();
+            buffer.put(Table.KEYS, key, Records.put(out.clear(), replaced).copy());
         }
         buffer.put(Table.KEYS, Records.headKey(version.key()), head);
         moveKey(version.key(), replaced == null ? 0 : replaced.lease(), version.lease());
         return head;
+    }
+
+    /**
+     * Writes the {@link Records.Summary} of a revision whose events are in the order of their ids.
+     */
+    public void writeSummary(byte[] key, long changes, long discardedBytes) {
+        buffer.put(
+                Table.CHANGES,
+                key,
+                Records.putSummary(out.clear(), changes, discardedBytes, false).copy());
     }
 
     /** Moves a key from one lease to another; 0 means no lease. */

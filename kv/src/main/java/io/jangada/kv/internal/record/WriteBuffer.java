@@ -32,10 +32,10 @@ public final class WriteBuffer {
 
     private final StorageEngine engine;
     private final long bytesMax;
+    private final WriteBatch batch = new WriteBatch();
     private volatile Contents contents =
-            new Contents(TABLES.stream().map(ignored -> new BufferedTable(0)).toList(), null);
+            new Contents(TABLES.stream().map(ignored -> new BufferedTable()).toList(), null);
     private long bytes;
-    private int writes;
 
     /**
      * @param storedChangesEnd all changes from this key on are in {@code tables}; null if unknown
@@ -83,7 +83,7 @@ public final class WriteBuffer {
 
     public void put(Table table, byte[] key, byte[] value) {
         of(table).put(key, value);
-        writes++;
+
         bytes += RECORD_OVERHEAD + (long) key.length + value.length;
     }
 
@@ -117,21 +117,25 @@ public final class WriteBuffer {
         if (bytes == 0) {
             return;
         }
-        WriteBatch batch = new WriteBatch(writes);
-        for (Table table : TABLES) {
-            of(table)
-                    .forEach((key, value) -> {
-                        if (isDeleted(value)) {
-                            batch.delete(table, key);
-                        } else {
-                            batch.put(table, key, value);
-                        }
-                    });
+        try {
+            for (Table table : TABLES) {
+                of(table).forEach((key, value) -> addToBatch(table, key, value));
+            }
+            engine.write(batch);
+        } finally {
+            batch.clear();
         }
-        engine.write(batch);
+
         contents = contents.afterWrite();
         bytes = 0;
-        writes = 0;
+    }
+
+    private void addToBatch(Table table, byte[] key, byte[] value) {
+        if (isDeleted(value)) {
+            batch.delete(table, key);
+        } else {
+            batch.put(table, key, value);
+        }
     }
 
     @SuppressWarnings("ReferenceEquality")

@@ -1,0 +1,129 @@
+package io.jangada.kv.internal.record;
+
+import org.jspecify.annotations.Nullable;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.Arrays;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
+
+/**
+ * A map for one writer and any number of readers, without a lock, that sorts its keys only when a
+ * reader asks for their order. Most keys reach the engine before any reader does. No key is ever
+ * removed.
+ */
+final class UnsortedRecords {
+    /** Bounds the work of a lookup, even for keys that were chosen to collide. */
+    static final int PROBES_MAX = 8;
+
+    private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(Entry[].class);
+
+    /** A key with its latest value. */
+    static final class Entry {
+        final byte[] key;
+        volatile byte[] value;
+        private final int hash;
+
+        /** The entry that was added after this one. */
+        private volatile @Nullable Entry next;
+
+        private Entry(byte[] key, int hash, byte[] value) {
+            this.key = key;
+            this.hash = hash;
+            this.value = value;
+        }
+
+        private boolean hasKey(byte[] other, int otherHash) {
+            return hash == otherHash && Arrays.equals(key, other);
+        }
+    }
+
+    /** A hash table with linear probing, which never grows. */
+    private final @Nullable Entry[] slots;
+
+    /** The entries up to {@link #lastSorted}, and those that have found no free slot. */
+    private final ConcurrentSkipListMap<byte[], Entry> sorted =
+            new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+
+    /** Precedes the first entry. */
+    private final Entry start = new Entry(new byte[0], 0, new byte[0]);
+
+    /** A race only makes a reader pass some entries again. */
+    private volatile Entry lastSorted = start;
+
+    // Owned by the writer.
+    private Entry last = start;
+    private int size;
+
+    /**
+     * @param capacity how many keys are expected; any further ones cost more
+     */
+    UnsortedRecords(int capacity) {
+        slots = new Entry[2 * capacity + PROBES_MAX];
+    }
+
+    /** Only the writer may call this. */
+    int size() {
+        return size;
+    }
+
+    void put(byte[] key, byte[] value) {
+        int hash = Arrays.hashCode(key);
+        int slot = probe(key, hash);
+        Entry known = slot < 0 ? sorted.get(key) : slots[slot];
+        if (known != null) {
+            known.value = value;
+            return;
+        }
+        Entry added = new Entry(key, hash, value);
+        if (slot < 0) {
+            sorted.put(key, added);
+        } else {
+            SLOT.setRelease(slots, slot, added);
+        }
+        last.next = added;
+        last = added;
+        size++;
+    }
+
+    byte @Nullable [] get(byte[] key) {
+        int hash = Arrays.hashCode(key);
+        int slot = probe(key, hash);
+        Entry entry = slot < 0 ? sorted.get(key) : (Entry) SLOT.getAcquire(slots, slot);
+        // The writer may have given a free slot to another key meanwhile.
+        return entry != null && entry.hasKey(key, hash) ? entry.value : null;
+    }
+
+    /** Returns the slot that holds {@code key} or is free for it, or -1 if all are taken. */
+    private int probe(byte[] key, int hash) {
+        long mixed = Integer.toUnsignedLong(hash * 0x9e3779b9);
+        int first = (int) ((mixed * (slots.length - PROBES_MAX)) >>> Integer.SIZE);
+        for (int slot = first; slot < first + PROBES_MAX; slot++) {
+            Entry entry = (Entry) SLOT.getAcquire(slots, slot);
+            if (entry == null || entry.hasKey(key, hash)) {
+                return slot;
+            }
+        }
+        return -1;
+    }
+
+    /**
+     * Returns the entries by key. It has every write that preceded the call, and maybe later ones.
+     */
+    NavigableMap<byte[], Entry> sorted() {
+        for (Entry entry = lastSorted.next; entry != null; entry = entry.next) {
+            sorted.putIfAbsent(entry.key, entry);
+            lastSorted = entry;
+        }
+        return sorted;
+    }
+
+    /** Visits the records in the order in which their keys arrived. */
+    void forEach(BiConsumer<byte[], byte[]> action) {
+        for (Entry entry = start.next; entry != null; entry = entry.next) {
+            action.accept(entry.key, entry.value);
+        }
+    }
+}
