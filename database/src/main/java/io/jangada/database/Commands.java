@@ -77,10 +77,8 @@ public final class Commands {
 
     /** Returns the name of the command in a log entry, using etcd's name where etcd has one. */
     public static String name(Bytes entry) {
-        AuthCodec.CallerAndCommand opened = AuthCodec.splitCaller(entry);
-        return opened.isAuth()
-                ? AuthCodec.name(opened.command())
-                : NAMES.get(opened.command().at(1));
+        Bytes command = AuthCodec.commandOf(entry);
+        return AuthCodec.isAuth(command) ? AuthCodec.name(command) : NAMES.get(command.at(1));
     }
 
     /**
@@ -142,9 +140,9 @@ public final class Commands {
      * If a log entry changes users or roles, passes its caller and its command to {@code action}.
      */
     public static void ifAuthChange(Bytes entry, BiConsumer<Caller, AuthCommand> action) {
-        AuthCodec.CallerAndCommand opened = AuthCodec.splitCaller(entry);
-        if (opened.isAuth()) {
-            action.accept(opened.caller(), AuthCodec.decode(opened.command()));
+        Bytes command = AuthCodec.commandOf(entry);
+        if (AuthCodec.isAuth(command)) {
+            action.accept(AuthCodec.callerOf(entry), AuthCodec.decode(command));
         }
     }
 

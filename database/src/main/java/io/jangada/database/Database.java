@@ -10,6 +10,7 @@ import io.jangada.kv.Result;
 import io.jangada.kv.ResultBudget;
 import io.jangada.kv.Store;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Guard;
 import io.jangada.node.Loader;
 import io.jangada.node.StateMachine;
@@ -63,23 +64,24 @@ public final class Database implements StateMachine<Result> {
      * {@code budget}. The result is incomplete if the budget is exceeded afterwards.
      */
     public Result apply(long index, Bytes command, ResultBudget budget) {
-        AuthCodec.CallerAndCommand entry = AuthCodec.splitCaller(command);
+        Caller caller = AuthCodec.callerOf(command);
+        Bytes encoded = AuthCodec.commandOf(command);
         Stores current = stores;
-        if (entry.isAuth()) {
-            Refusal denied = current.auth.checkRoot(entry.caller());
+        if (AuthCodec.isAuth(encoded)) {
+            Refusal denied = current.auth.checkRoot(caller);
             Refusal refusal =
-                    denied != null ? denied : current.auth.apply(AuthCodec.decode(entry.command()));
+                    denied != null ? denied : current.auth.apply(AuthCodec.decode(encoded));
             return refusal != null ? refusal : new Result.Done(current.store.revision());
         }
-        DecodedCommand proposed = Commands.decode(entry.command());
-        Refusal denied = guard.check(entry.caller(), proposed.command(), current.store);
+        DecodedCommand proposed = Commands.decode(encoded);
+        Refusal denied = guard.check(caller, proposed.command(), current.store);
         if (denied != null) {
             return denied;
         }
         if (copy != null) {
-            copy.enqueue(proposed, entry.command().size());
+            copy.enqueue(proposed, encoded.size());
         }
-        return CommandApplier.applyTo(current.store, proposed, entry.command().size(), budget);
+        return CommandApplier.applyTo(current.store, proposed, encoded.size(), budget);
     }
 
     void forwardCommandsTo(@Nullable StoreCopy target) {

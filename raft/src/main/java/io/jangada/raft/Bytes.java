@@ -88,11 +88,18 @@ public final class Bytes implements Comparable<Bytes> {
      * @throws IllegalStateException if the range is out of bounds
      */
     public Bytes slice(int from, int to) {
+        checkRange(from, to);
+        if (to - from == size) {
+            return this;
+        }
+        return from == to ? EMPTY : new Bytes(array, offset + from, to - from);
+    }
+
+    private void checkRange(int from, int to) {
         if (from < 0 || from > to || to > size) {
             throw new IllegalStateException(
                     "slice [" + from + ", " + to + ") is out of bounds for " + size + " bytes");
         }
-        return from == to ? EMPTY : new Bytes(array, offset + from, to - from);
     }
 
     /**
@@ -111,6 +118,16 @@ public final class Bytes implements Comparable<Bytes> {
     /** Returns a copy of the bytes in a new array. */
     public byte[] toArray() {
         return Arrays.copyOfRange(array, offset, offset + size);
+    }
+
+    /**
+     * Returns a copy of the bytes from {@code from} (inclusive) to {@code to} (exclusive).
+     *
+     * @throws IllegalStateException if the range is out of bounds
+     */
+    public byte[] toArray(int from, int to) {
+        checkRange(from, to);
+        return Arrays.copyOfRange(array, offset + from, offset + to);
     }
 
     /** Decodes the bytes as UTF-8. */

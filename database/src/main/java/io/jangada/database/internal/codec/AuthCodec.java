@@ -93,21 +93,37 @@ public final class AuthCodec {
         return to.bytes();
     }
 
-    /** A log entry split into its caller and its command. */
-    public record CallerAndCommand(Caller caller, Bytes command) {
-        public boolean isAuth() {
-            return !command.isEmpty() && command.at(0) == AUTH;
+    /** Returns the caller of a log entry. */
+    public static Caller callerOf(Bytes entry) {
+        if (!hasCaller(entry)) {
+            return Caller.ANONYMOUS;
         }
+        FieldDecoder from = afterTag(entry);
+        return new Caller(readText(from), from.unsigned());
     }
 
-    public static CallerAndCommand splitCaller(Bytes entry) {
-        if (entry.isEmpty() || entry.at(0) != WITH_CALLER) {
-            return new CallerAndCommand(Caller.ANONYMOUS, entry);
+    /** Returns a log entry without its caller. */
+    public static Bytes commandOf(Bytes entry) {
+        if (!hasCaller(entry)) {
+            return entry;
         }
-        FieldDecoder from = new FieldDecoder(entry.slice(1, entry.size()), MalformedCommand::new);
-        Caller caller = new Caller(readText(from), from.unsigned());
-        return new CallerAndCommand(
-                caller, entry.slice(entry.size() - from.remaining(), entry.size()));
+        FieldDecoder from = afterTag(entry);
+        from.skipString();
+        long unusedRevision = from.unsigned();
+        return entry.slice(entry.size() - from.remaining(), entry.size());
+    }
+
+    private static boolean hasCaller(Bytes entry) {
+        return !entry.isEmpty() && entry.at(0) == WITH_CALLER;
+    }
+
+    /** Whether a command without its caller changes users or roles. */
+    public static boolean isAuth(Bytes command) {
+        return !command.isEmpty() && command.at(0) == AUTH;
+    }
+
+    private static FieldDecoder afterTag(Bytes bytes) {
+        return new FieldDecoder(bytes.slice(1, bytes.size()), MalformedCommand::new);
     }
 
     public static Bytes encode(AuthCommand command) {
@@ -156,7 +172,7 @@ public final class AuthCodec {
     }
 
     public static AuthCommand decode(Bytes bytes) {
-        FieldDecoder from = new FieldDecoder(bytes.slice(1, bytes.size()), MalformedCommand::new);
+        FieldDecoder from = afterTag(bytes);
         int type = from.oneByte();
         AuthCommand command =
                 switch (type) {

@@ -115,7 +115,13 @@ public final class FieldDecoder {
 
     private byte[] copy(int size) {
         position += size;
-        return source.slice(position - size, position).toArray();
+        return source.toArray(position - size, position);
+    }
+
+    /** Passes over a key or a value. */
+    public void skipString() {
+        int size = count();
+        position += size;
     }
 
     public Span span() {
