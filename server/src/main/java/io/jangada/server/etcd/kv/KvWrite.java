@@ -13,6 +13,7 @@ import io.jangada.kv.Store;
 import io.jangada.kv.StoredPairs;
 import io.jangada.server.etcd.rpc.SessionRequest;
 import io.jangada.server.etcd.rpc.StoreReaders;
+import io.jangada.server.etcd.rpc.WriteListener;
 import io.jangada.server.etcd.state.ActiveStore;
 import io.jangada.server.etcd.state.StoreStrategy;
 import io.jangada.server.etcd.state.WriteBudgets;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * One put, delete or writing transaction, from its proposal to its response. The limits on memory
  * affect only the response, never what the command does. Used by one thread at a time.
  */
-final class KvWrite {
+final class KvWrite implements WriteListener {
     /** A result up to this size is covered by its call. */
     private static final long SHORT_RESULT_BYTES = CallMemory.INCLUDED_BYTES;
 
@@ -51,14 +52,19 @@ final class KvWrite {
     }
 
     void propose(Command command) {
-        responder.executor.proposeUnloaded(
-                call, command, responder.out::onError, this::admit, this::handle);
+        responder.executor.proposeUnloaded(call, command, this);
+    }
+
+    @Override
+    public void onError(Throwable error) {
+        responder.out.onError(error);
     }
 
     /**
      * Reserves the result's memory, which would otherwise be uncounted while an event loop lags.
      */
-    private Result.Answer admit(Result.Answer result) {
+    @Override
+    public Result.Answer admit(Result.Answer result) {
         if (isShort(result)) {
             return result;
         }
@@ -117,7 +123,8 @@ final class KvWrite {
         return ResultBudget.bytesOf(result) <= SHORT_RESULT_BYTES;
     }
 
-    private void handle(Result.Answer result) {
+    @Override
+    public void onApplied(long index, Result.Answer result) {
         call.reportResult(result);
         UnloadedResult kept = unloaded;
         if (kept != null) {

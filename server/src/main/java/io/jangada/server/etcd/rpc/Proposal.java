@@ -30,26 +30,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 
 /**
- * Proposes one log entry for a call, and hands the outcome to the call's event loop: a result to
- * {@code onSuccess}, and anything else to the client as an error. Used by one thread at a time.
+ * Proposes one log entry for a call, and hands the outcome to its listener: a result as it is, and
+ * anything else as the error for the client. Used by one thread at a time.
  */
 final class Proposal extends ProposalQueue.Write implements ProposalCompletion<Result>, Runnable {
-    interface AppliedCallback {
-        void onApplied(long index, Result.Answer result);
-    }
 
     private final Replica replica;
     private final ProposalQueue<Proposal> queue;
     private final WriteBatcher<Proposal> batcher;
     private final StateMemory state;
     private final CallContext call;
-    private final Consumer<Throwable> onError;
-    private final UnaryOperator<Result.Answer> admit;
-    private final AppliedCallback onSuccess;
+    private final WriteListener listener;
 
     // The state at the start, which explains a failure.
     private final long startNanos = System.nanoTime();
@@ -69,23 +62,13 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
 
     private @Nullable SessionOutcome<Result> outcome;
 
-    /**
-     * @param admit sees a result first, on the apply thread, and may replace it
-     */
-    Proposal(
-            RequestExecutor executor,
-            CallContext call,
-            Consumer<Throwable> onError,
-            UnaryOperator<Result.Answer> admit,
-            AppliedCallback onSuccess) {
-        this.admit = admit;
+    Proposal(RequestExecutor executor, CallContext call, WriteListener listener) {
         this.replica = executor.replica();
         this.queue = executor.proposals;
         this.batcher = executor.writeBatcherOf(call);
         this.state = executor.stateMemory();
         this.call = call;
-        this.onError = onError;
-        this.onSuccess = onSuccess;
+        this.listener = listener;
         this.before = replica.status();
         this.limitHeld = replica.isRequestLimitHeld();
     }
@@ -100,11 +83,11 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
                 error == EtcdError.NO_SPACE
                         && call.clientKind().isBalancedByGrpc()
                         && replica.readiness().isFullFollower();
-        onError.accept((tryElsewhere ? EtcdError.BEHIND : error).exception());
+        listener.onError((tryElsewhere ? EtcdError.BEHIND : error).exception());
     }
 
     void fail(io.grpc.Status status) {
-        onError.accept(status.asRuntimeException());
+        listener.onError(status.asRuntimeException());
     }
 
     /** Proposes {@code entry}, in the call's session if it has one. */
@@ -117,7 +100,7 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
         } else if (demand.use() == Use.RESPONSES
                 && state.mayFitSoon(demand.use(), demand.bytes())) {
             // Most responses take far less than is reserved for them.
-            onError.accept(SessionErrors.busy(state.describeShortage(Use.RESPONSES)));
+            listener.onError(SessionErrors.busy(state.describeShortage(Use.RESPONSES)));
         } else {
             refuse(caller, shortageOf(demand));
         }
@@ -127,7 +110,7 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
         Growth record = state.tryGrow(Use.SESSIONS, StateCosts.ofRequest(request.id()));
         if (record == null) {
             growth.close();
-            onError.accept(SessionErrors.busy(state.describeShortage(Use.SESSIONS)));
+            listener.onError(SessionErrors.busy(state.describeShortage(Use.SESSIONS)));
             return;
         }
         sessionRecord = record;
@@ -251,6 +234,7 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
         batcher.addCompleted(this);
     }
 
+    @SuppressWarnings("ReferenceEquality") // Results may be large.
     private SessionOutcome<Result> admit(SessionOutcome<Result> answer) {
         if (answer
                 instanceof
@@ -258,7 +242,10 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
                         long index,
                         Result.Answer result,
                         boolean repeated)) {
-            return new SessionOutcome.Applied<>(index, admit.apply(result), repeated);
+            Result.Answer admitted = listener.admit(result);
+            return admitted == result
+                    ? answer
+                    : new SessionOutcome.Applied<>(index, admitted, repeated);
         }
         return answer;
     }
@@ -275,11 +262,11 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
             case SessionOutcome.Applied<Result>(long index, Result result, boolean _) ->
                     respond(index, result);
             case SessionOutcome.ResponseUnavailable<Result> lost when lost.summary().isEmpty() ->
-                    onError.accept(SessionErrors.outcomeLost());
+                    listener.onError(SessionErrors.outcomeLost());
             case SessionOutcome.ResponseUnavailable<Result>(long index, Bytes summary) ->
                     respond(index, DatabaseResultCodec.INSTANCE.decode(summary));
             case SessionOutcome.Rejected<Result>(var error) ->
-                    onError.accept(SessionErrors.of(error));
+                    listener.onError(SessionErrors.of(error));
             case SessionOutcome.Failed<Result>(Reason reason) -> fail(errorFor(reason));
         }
     }
@@ -289,16 +276,16 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
         switch (result) {
             case Refusal refusal when request == null -> fail(EtcdError.of(refusal));
             case Refusal refusal ->
-                    onError.accept(
+                    listener.onError(
                             refusal == Refusal.NO_SPACE && shortage != null
                                     ? shortage.asRuntimeException(SessionRequest.recordedTrailers())
                                     : SessionErrors.recorded(refusal));
             case Result.Answer answer
                     when request != null && DatabaseResultCodec.isWithoutResponse(answer) -> {
                 call.reportResult(answer);
-                onError.accept(request.responseUnavailable(answer));
+                listener.onError(request.responseUnavailable(answer));
             }
-            case Result.Answer answer -> onSuccess.onApplied(index, answer);
+            case Result.Answer answer -> listener.onApplied(index, answer);
         }
     }
 

@@ -46,8 +46,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * Executes requests for the services: validates and authorizes them, proposes or reads, and sends
@@ -175,8 +175,8 @@ public final class RequestExecutor {
             Command command, Consumer<Throwable> onError, Consumer<Result.Answer> onSuccess) {
         CallContext call = CallContext.current();
         Consumer<Status> onUnreadable = status -> onError.accept(status.asRuntimeException());
-        Consumer<Result.Answer> loadPairs =
-                result -> {
+        ObjLongConsumer<Result.Answer> loadPairs =
+                (result, _) -> {
                     if (ResultMemory.hasStoredPairs(result)) {
                         StoreReaders.readThen(
                                 call,
@@ -188,7 +188,7 @@ public final class RequestExecutor {
                         onSuccess.accept(result);
                     }
                 };
-        proposeUnloaded(call, command, onError, UnaryOperator.identity(), loadPairs);
+        proposeUnloaded(call, command, WriteListener.of(onError, loadPairs));
     }
 
     private static Result.Answer load(Result.Answer stored) {
@@ -199,26 +199,15 @@ public final class RequestExecutor {
         }
     }
 
-    /**
-     * Like {@link #proposeStep}, for a result whose pairs may still be on disk.
-     *
-     * @param admit returns the result or a placeholder; on the apply thread, so it must be short
-     * @param onSuccess runs even if the call has ended
-     */
-    public void proposeUnloaded(
-            CallContext call,
-            Command command,
-            Consumer<Throwable> onError,
-            UnaryOperator<Result.Answer> admit,
-            Consumer<Result.Answer> onSuccess) {
+    /** Like {@link #proposeStep}, for a result whose pairs may still be on disk. */
+    public void proposeUnloaded(CallContext call, Command command, WriteListener listener) {
         Refusal invalid = Rules.check(command, limits);
         if (invalid != null) {
-            onError.accept(EtcdError.of(invalid).exception());
+            listener.onError(EtcdError.of(invalid).exception());
             return;
         }
         Caller caller = call.caller();
-        Proposal proposal =
-                new Proposal(this, call, onError, admit, (_, result) -> onSuccess.accept(result));
+        Proposal proposal = new Proposal(this, call, listener);
         if (replica.isFull() && Replica.growsStore(command)) {
             reject(proposal, caller, Refusal.NO_SPACE);
         } else if (guard.isEnabled()) {
@@ -343,8 +332,9 @@ public final class RequestExecutor {
 
     private <T extends Message> Proposal withSmallResponse(
             CallContext call, StreamObserver<T> out, T body) {
-        Proposal.AppliedCallback respond = (_, result) -> respond(out, result.revision(), body);
-        return new Proposal(this, call, out::onError, UnaryOperator.identity(), respond);
+        ObjLongConsumer<Result.Answer> respond =
+                (result, _) -> respond(out, result.revision(), body);
+        return new Proposal(this, call, WriteListener.of(out::onError, respond));
     }
 
     /**
@@ -357,9 +347,9 @@ public final class RequestExecutor {
             long tokenBytes,
             StreamObserver<?> out,
             Consumer<String> onToken) {
-        Proposal.AppliedCallback respond =
-                (index, _) -> runStep(out, () -> onToken.accept(AuthTokens.token(login, index)));
-        new Proposal(this, call, out::onError, UnaryOperator.identity(), respond)
+        ObjLongConsumer<Result.Answer> respond =
+                (_, index) -> runStep(out, () -> onToken.accept(AuthTokens.token(login, index)));
+        new Proposal(this, call, WriteListener.of(out::onError, respond))
                 .submitWithoutSession(login, new StateDemand(Use.TOKENS, tokenBytes));
     }
 
