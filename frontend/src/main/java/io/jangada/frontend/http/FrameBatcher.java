@@ -6,9 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
-import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
@@ -40,10 +38,7 @@ final class FrameBatcher extends ChannelOutboundHandlerAdapter {
     /** An unsent frame's promise and listeners, and its share of the call that they refer to. */
     static final int FRAME_HEAP_BYTES = 512;
 
-    /** The encoder's table has only a few entries; see {@link #isIndexed}. */
-    private static final int HPACK_BUCKETS = 2;
-
-    private final Http2HeadersEncoder hpack = newHeadersEncoder();
+    private final Http2HeadersEncoder hpack = new CachingHeadersEncoder();
     private final Http2FrameWriter writer = new Writer();
 
     /** Null while this handler is not in a pipeline. */
@@ -56,18 +51,6 @@ final class FrameBatcher extends ChannelOutboundHandlerAdapter {
     private boolean needsFlush = true;
 
     private record Batch(ByteBuf frames, List<ChannelPromise> promises) {}
-
-    static Http2HeadersEncoder newHeadersEncoder() {
-        return new DefaultHttp2HeadersEncoder(
-                (name, _) -> !isIndexed(name), /* ignoreMaxHeaderListSize= */ false, HPACK_BUCKETS);
-    }
-
-    /** Error texts and lengths vary, and the connection would keep each of them. */
-    private static boolean isIndexed(CharSequence name) {
-        return Http2Headers.PseudoHeaderName.hasPseudoHeaderFormat(name)
-                || HttpHeaderNames.CONTENT_TYPE.contentEquals(name)
-                || "grpc-status".contentEquals(name);
-    }
 
     Http2FrameWriter writer() {
         return writer;

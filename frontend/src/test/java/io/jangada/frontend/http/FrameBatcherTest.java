@@ -49,7 +49,7 @@ final class FrameBatcherTest {
         assertThat(writeRandomFrames(batcher.writer()))
                 .isEqualTo(
                         writeRandomFrames(
-                                new DefaultHttp2FrameWriter(FrameBatcher.newHeadersEncoder())));
+                                new DefaultHttp2FrameWriter(new CachingHeadersEncoder())));
     }
 
     private ByteBuf writeRandomFrames(Http2FrameWriter writer) {
