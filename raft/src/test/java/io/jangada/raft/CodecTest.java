@@ -147,6 +147,15 @@ final class CodecTest {
         assertThatThrownBy(() -> slice.longAt(-1)).isInstanceOf(IllegalStateException.class);
     }
 
+    @Test
+    void copiesOnlyWithinItsSlice() {
+        Bytes slice = Bytes.owned(new byte[] {9, 1, 2, 3, 9}).slice(1, 4);
+
+        assertThat(slice.toArray(1, 3)).containsExactly(2, 3);
+        assertThatThrownBy(() -> slice.toArray(1, 4)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> slice.toArray(-1, 1)).isInstanceOf(IllegalStateException.class);
+    }
+
     /** Whatever decodes must encode to the same bytes, because each value has only one encoding. */
     @Test
     void mutatedMessageIsRejectedOrCanonical() {

@@ -15,12 +15,13 @@ import io.jangada.database.Commands;
 import io.jangada.database.Database;
 import io.jangada.frontend.admission.RequestCost;
 import io.jangada.frontend.http.EventLoops;
+import io.jangada.kv.Command;
 import io.jangada.kv.Limits;
 import io.jangada.kv.Result;
 import io.jangada.kv.Rules;
-import io.jangada.kv.Txn;
 import io.jangada.server.etcd.rpc.RequestMapper;
 import io.jangada.server.etcd.rpc.ResponseMapper;
+import io.jangada.server.etcd.state.ServerCounters;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -45,9 +46,10 @@ final class RequestWarmUp {
     /** Changes only a store of its own. */
     static void run() {
         passHeaders();
-        Txn txn = RequestMapper.txn(receive(transaction()));
+        Command txn = RequestMapper.txn(receive(transaction()));
         var _ = Rules.check(txn, new Limits(Long.MAX_VALUE, Integer.MAX_VALUE));
         Result result = new Database().apply(1, Commands.encode(txn, Long.MAX_VALUE));
+        new ServerCounters().recordResult(result);
         ResponseHeader header = ResponseHeader.newBuilder().setRevision(1).build();
         var _ = ResponseMapper.of(header, (Result.Answer) result).toByteString();
 

@@ -272,20 +272,23 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
     }
 
     private void respond(long index, Result result) {
-        SessionRequest request = session;
-        switch (result) {
-            case Refusal refusal when request == null -> fail(EtcdError.of(refusal));
-            case Refusal refusal ->
-                    listener.onError(
-                            refusal == Refusal.NO_SPACE && shortage != null
-                                    ? shortage.asRuntimeException(SessionRequest.recordedTrailers())
-                                    : SessionErrors.recorded(refusal));
-            case Result.Answer answer
-                    when request != null && DatabaseResultCodec.isWithoutResponse(answer) -> {
-                call.reportResult(answer);
-                listener.onError(request.responseUnavailable(answer));
-            }
-            case Result.Answer answer -> listener.onApplied(index, answer);
+        if (!(result instanceof Result.Answer answer)) {
+            reportRefusal((Refusal) result);
+        } else if (session != null && DatabaseResultCodec.isWithoutResponse(answer)) {
+            call.reportResult(answer);
+            listener.onError(session.responseUnavailable(answer));
+        } else {
+            listener.onApplied(index, answer);
+        }
+    }
+
+    private void reportRefusal(Refusal refusal) {
+        if (session == null) {
+            fail(EtcdError.of(refusal));
+        } else if (refusal == Refusal.NO_SPACE && shortage != null) {
+            listener.onError(shortage.asRuntimeException(SessionRequest.recordedTrailers()));
+        } else {
+            listener.onError(SessionErrors.recorded(refusal));
         }
     }
 
