@@ -33,12 +33,9 @@ public final class EventLoops {
     /** A thread of its own keeps accepting while the other loops are busy. */
     static final EventLoopGroup ACCEPTOR = newGroup(1, "jangada-accept");
 
-    /**
-     * The loops never block, and leave one core to the node's threads. A further loop would add
-     * wake-ups and split the batches.
-     */
+    /** The loops never block, so more than one per core would only add wake-ups. */
     private static final EventLoopGroup CONNECTIONS =
-            newGroup(Math.max(1, Runtime.getRuntime().availableProcessors() - 1), THREAD_NAME);
+            newGroup(Runtime.getRuntime().availableProcessors(), THREAD_NAME);
 
     private EventLoops() {}
 
