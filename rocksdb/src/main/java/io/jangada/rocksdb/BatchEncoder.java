@@ -57,8 +57,8 @@ final class BatchEncoder {
     }
 
     /**
-     * RocksDB copies the whole array, so the last one serves only a batch of about its size, which
-     * may be a little larger.
+     * RocksDB copies the whole array, so the last one serves only a batch of about its size. A new
+     * array has room for a slightly larger batch.
      */
     private byte[] arrayFor(int bytes) {
         byte[] array = lastArray.get();

@@ -46,6 +46,7 @@ final class RequestWarmUp {
     /** Changes only a store of its own. */
     static void run() {
         passHeaders();
+        // As a Command, it takes the same overload of Rules.check as a write does.
         Command txn = RequestMapper.txn(receive(transaction()));
         var _ = Rules.check(txn, new Limits(Long.MAX_VALUE, Integer.MAX_VALUE));
         Result result = new Database().apply(1, Commands.encode(txn, Long.MAX_VALUE));

@@ -73,7 +73,7 @@ public final class RecordOutput {
         }
     }
 
-    /** Starts another record in the same array, unless a long one has enlarged that. */
+    /** Starts another record. The array is reused, unless a long record has enlarged it. */
     RecordOutput clear() {
         size = 0;
         if (bytes.length > KEPT_BYTES_MAX) {
@@ -82,7 +82,7 @@ public final class RecordOutput {
         return this;
     }
 
-    /** Like {@link #toArray}, for an output that may be {@linkplain #clear cleared}. */
+    /** Returns the bytes in a new array, which stays valid after {@link #clear}. */
     byte[] copy() {
         return Arrays.copyOf(bytes, size);
     }

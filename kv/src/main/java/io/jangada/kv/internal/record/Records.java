@@ -199,10 +199,10 @@ public final class Records {
     }
 
     public static byte[] encode(StoredVersion version) {
-        return put(new RecordOutput(NUMBERS_BYTES), version).toArray();
+        return putVersion(new RecordOutput(NUMBERS_BYTES), version).toArray();
     }
 
-    static RecordOutput put(RecordOutput out, StoredVersion version) {
+    static RecordOutput putVersion(RecordOutput out, StoredVersion version) {
         out.putByte(
                         (version.hasPrevious() ? HAS_PREVIOUS : 0)
                                 | (version.lease() == 0 ? 0 : HAS_LEASE))

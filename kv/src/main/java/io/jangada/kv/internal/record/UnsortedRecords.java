@@ -50,7 +50,7 @@ final class UnsortedRecords {
     /** Precedes the first entry. */
     private final Entry start = new Entry(new byte[0], 0, new byte[0]);
 
-    /** A race only makes a reader pass some entries again. */
+    /** The last entry that a reader has sorted. A race only makes a reader repeat some work. */
     private volatile Entry lastSorted = start;
 
     // Owned by the writer.
@@ -109,9 +109,7 @@ final class UnsortedRecords {
         return -1;
     }
 
-    /**
-     * Returns the entries by key. It has every write that preceded the call, and maybe later ones.
-     */
+    /** Sorts the new entries and returns all by key. Later writes may also appear in the result. */
     NavigableMap<byte[], Entry> sorted() {
         for (Entry entry = lastSorted.next; entry != null; entry = entry.next) {
             sorted.putIfAbsent(entry.key, entry);

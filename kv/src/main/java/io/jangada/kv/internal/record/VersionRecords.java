@@ -30,7 +30,7 @@ public final class VersionRecords {
      * record.
      */
     public byte[] write(@Nullable StoredVersion replaced, StoredVersion version) {
-        byte[] head = Records.put(out.clear(), version).copy();
+        byte[] head = Records.putVersion(out.clear(), version).copy();
         if (!version.isInline()) {
             buffer.put(
                     Table.VALUES,
@@ -47,7 +47,7 @@ public final class VersionRecords {
                     Records.putHistoryKey(
                                     out.clear(), version.key(), version.modRevision(), version.id())
                             .copy();
-            buffer.put(Table.KEYS, key, Records.put(out.clear(), replaced).copy());
+            buffer.put(Table.KEYS, key, Records.putVersion(out.clear(), replaced).copy());
         }
         buffer.put(Table.KEYS, Records.headKey(version.key()), head);
         moveKey(version.key(), replaced == null ? 0 : replaced.lease(), version.lease());

@@ -234,7 +234,7 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
         batcher.addCompleted(this);
     }
 
-    @SuppressWarnings("ReferenceEquality") // Results may be large.
+    @SuppressWarnings("ReferenceEquality") // equals would compare every pair of the result.
     private SessionOutcome<Result> admit(SessionOutcome<Result> answer) {
         if (answer
                 instanceof

@@ -46,7 +46,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -175,8 +174,8 @@ public final class RequestExecutor {
             Command command, Consumer<Throwable> onError, Consumer<Result.Answer> onSuccess) {
         CallContext call = CallContext.current();
         Consumer<Status> onUnreadable = status -> onError.accept(status.asRuntimeException());
-        ObjLongConsumer<Result.Answer> loadPairs =
-                (result, _) -> {
+        WriteListener.AppliedCallback loadPairs =
+                (_, result) -> {
                     if (ResultMemory.hasStoredPairs(result)) {
                         StoreReaders.readThen(
                                 call,
@@ -332,8 +331,8 @@ public final class RequestExecutor {
 
     private <T extends Message> Proposal withSmallResponse(
             CallContext call, StreamObserver<T> out, T body) {
-        ObjLongConsumer<Result.Answer> respond =
-                (result, _) -> respond(out, result.revision(), body);
+        WriteListener.AppliedCallback respond =
+                (_, result) -> respond(out, result.revision(), body);
         return new Proposal(this, call, WriteListener.of(out::onError, respond));
     }
 
@@ -347,8 +346,8 @@ public final class RequestExecutor {
             long tokenBytes,
             StreamObserver<?> out,
             Consumer<String> onToken) {
-        ObjLongConsumer<Result.Answer> respond =
-                (_, index) -> runStep(out, () -> onToken.accept(AuthTokens.token(login, index)));
+        WriteListener.AppliedCallback respond =
+                (index, _) -> runStep(out, () -> onToken.accept(AuthTokens.token(login, index)));
         new Proposal(this, call, WriteListener.of(out::onError, respond))
                 .submitWithoutSession(login, new StateDemand(Use.TOKENS, tokenBytes));
     }

@@ -3,7 +3,6 @@ package io.jangada.server.etcd.rpc;
 import io.jangada.kv.Result;
 
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 
 /** Receives the outcome of one write, on its call's event loop unless a method says otherwise. */
 public interface WriteListener {
@@ -19,12 +18,17 @@ public interface WriteListener {
 
     void onError(Throwable error);
 
+    /** The function form of {@link WriteListener#onApplied}. */
+    interface AppliedCallback {
+        void accept(long index, Result.Answer result);
+    }
+
     /** Returns a listener that admits every result. */
-    static WriteListener of(Consumer<Throwable> onError, ObjLongConsumer<Result.Answer> onApplied) {
+    static WriteListener of(Consumer<Throwable> onError, AppliedCallback onApplied) {
         return new WriteListener() {
             @Override
             public void onApplied(long index, Result.Answer result) {
-                onApplied.accept(result, index);
+                onApplied.accept(index, result);
             }
 
             @Override
