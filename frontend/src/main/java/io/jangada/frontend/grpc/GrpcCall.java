@@ -57,11 +57,11 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
             Http2Exchange exchange,
             ServiceMethod method,
             AdmissionController.Permit permit,
-            int messageBytesMax,
+            RequestParser parser,
             @Nullable Decompressor decompressor) {
         super(exchange, method);
         this.permit = permit;
-        this.reader = new GrpcRequestReader(this, exchange, messageBytesMax, decompressor);
+        this.reader = new GrpcRequestReader(this, exchange, parser, decompressor);
         this.writer = new GrpcResponseWriter(exchange);
     }
 

@@ -27,10 +27,11 @@ public final class GrpcHandler implements HttpHandler {
     private static final Http2Headers TOO_MANY_REQUESTS =
             GrpcHeaders.trailersOnly(RequestErrors.TOO_MANY_REQUESTS.getStatus(), new Metadata());
 
-    private record Route(ServiceMethod method, AdmissionController.Kind kind) {}
+    private record Route(
+            ServiceMethod method, AdmissionController.Kind kind, RequestParser parser) {}
 
     private final Map<String, Route> routes = new HashMap<>();
-    private final int messageBytesMax;
+
     private final AdmissionController admission;
     private final HttpHandler fallback;
 
@@ -43,13 +44,16 @@ public final class GrpcHandler implements HttpHandler {
             int messageBytesMax,
             AdmissionController admission,
             HttpHandler fallback) {
-        this.messageBytesMax = messageBytesMax;
+
         this.admission = admission;
         this.fallback = fallback;
         for (ServiceMethod method : served) {
             routes.put(
                     '/' + method.name(),
-                    new Route(method, AdmissionController.Kind.of(method.name())));
+                    new Route(
+                            method,
+                            AdmissionController.Kind.of(method.name()),
+                            new RequestParser(method.requestPrototype(), messageBytesMax)));
         }
     }
 
@@ -113,7 +117,7 @@ public final class GrpcHandler implements HttpHandler {
             // too many resets would close its connection.
             exchange.body().skip(() -> exchange.writeHeaders(TOO_MANY_REQUESTS, true));
         } else {
-            new GrpcCall(exchange, route.method, permit, messageBytesMax, decompressor).start();
+            new GrpcCall(exchange, route.method, permit, route.parser, decompressor).start();
         }
     }
 

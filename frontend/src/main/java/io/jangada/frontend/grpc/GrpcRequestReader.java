@@ -22,7 +22,7 @@ import java.util.Objects;
  * for memory twice: at its prefix for its length, and when it is complete for its parsed form. A
  * stream is read no further meanwhile. Owned by the call's event loop.
  */
-final class GrpcRequestReader implements RequestBody.Listener {
+final class GrpcRequestReader implements RequestBody.Listener, CallMemory.WaitListener {
     private enum State {
         PREFIX,
         AWAITING_UPLOAD,
@@ -41,6 +41,7 @@ final class GrpcRequestReader implements RequestBody.Listener {
     private final CallMemory memory;
     private final MessageDeframer deframer;
     private final RequestParser parser;
+    private final @Nullable Decompressor decompressor;
     private final boolean singleRequest;
     private State state = State.PREFIX;
     private int length;
@@ -48,25 +49,18 @@ final class GrpcRequestReader implements RequestBody.Listener {
     private MessageDeframer.@Nullable Message received;
     private long demand;
 
-    /**
-     * @param messageBytesMax the limit for one request, before and after decompression
-     */
     GrpcRequestReader(
             GrpcCall call,
             HttpExchange exchange,
-            int messageBytesMax,
+            RequestParser parser,
             @Nullable Decompressor decompressor) {
         this.call = call;
         this.body = exchange.body();
         this.memory = exchange.memory();
-        this.deframer = new MessageDeframer(messageBytesMax);
-        long elementsMax = RequestCost.elementsMax(memory.client().account().totalBytes());
-        this.parser =
-                new RequestParser(
-                        call.method().requestPrototype(),
-                        decompressor,
-                        messageBytesMax,
-                        elementsMax);
+        this.deframer = new MessageDeframer(parser.messageBytesMax);
+        this.parser = parser;
+        this.decompressor = decompressor;
+
         this.singleRequest = call.method().hasSingleRequest();
         body.setIdle(!singleRequest);
     }
@@ -110,7 +104,7 @@ final class GrpcRequestReader implements RequestBody.Listener {
             return;
         }
         call.onRequestSize(length);
-        if (memory.reserveUpload(length, this::onWaitEnded)) {
+        if (memory.reserveUpload(length, this)) {
             startUpload();
             readMessage(data);
         } else {
@@ -151,9 +145,11 @@ final class GrpcRequestReader implements RequestBody.Listener {
     private void reserveParsed() {
         state = State.AWAITING_PARSE;
         try {
-            RequestParser.Cost cost = parser.measure(Objects.requireNonNull(received));
+            long elementsMax = RequestCost.elementsMax(memory.client().account().totalBytes());
+            RequestParser.Cost cost =
+                    parser.measure(Objects.requireNonNull(received), decompressor, elementsMax);
             elements = (int) Math.min(cost.elements(), Integer.MAX_VALUE);
-            if (memory.reserveRequest(cost.bytes(), this::onWaitEnded)) {
+            if (memory.reserveRequest(cost.bytes(), this)) {
                 deliver();
             } else {
                 body.pause();
@@ -163,7 +159,8 @@ final class GrpcRequestReader implements RequestBody.Listener {
         }
     }
 
-    private void onWaitEnded(boolean granted) {
+    @Override
+    public void onWaitEnded(boolean granted) {
         if (!granted) {
             abort(RequestErrors.NO_MEMORY);
         } else if (state == State.AWAITING_UPLOAD) {
@@ -182,7 +179,7 @@ final class GrpcRequestReader implements RequestBody.Listener {
         }
         Object request;
         try {
-            request = parser.parse(Objects.requireNonNull(received));
+            request = parser.parse(Objects.requireNonNull(received), decompressor);
         } catch (StatusRuntimeException invalid) {
             abort(invalid.getStatus());
             return;

@@ -1,14 +1,18 @@
 package io.jangada.frontend.grpc;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 
 import io.grpc.Decompressor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcdserverpb.PutRequest;
+import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.frontend.admission.RequestCost;
 import io.jangada.frontend.admission.RequestErrors;
@@ -20,16 +24,11 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * Measures and parses the requests of one call. Both throw {@link StatusRuntimeException} for an
- * invalid request.
- *
- * @param messageBytesMax the limit for one request after decompression
+ * Measures and parses the requests of one method. Both throw {@link StatusRuntimeException} for an
+ * invalid request. Thread-safe.
  */
-record RequestParser(
-        Message prototype,
-        @Nullable Decompressor decompressor,
-        int messageBytesMax,
-        long elementsMax) {
+final class RequestParser {
+
     /** Each level is a RequestOp and the request in it. Protobuf's default is 100 messages. */
     private static final int TXN_RECURSION_LIMIT = 2 * Rules.DEPTH_MAX;
 
@@ -37,15 +36,49 @@ record RequestParser(
     private static final String TOO_DEEP = "too many levels of nesting";
 
     /** The heap that a message takes once it is parsed, and the elements among that. */
-    record Cost(long bytes, long elements) {}
+    record Cost(long bytes, long elements) {
+        static Cost of(long messageBytes, long elements) {
+            return new Cost(RequestCost.of(messageBytes, elements), elements);
+        }
+    }
+
+    /** The limit for one request, before and after decompression. */
+    final int messageBytesMax;
+
+    private final Message prototype;
+    private final Parser<? extends Message> parser;
+
+    /** False if the parsed form is one object, whatever the request contains. */
+    private final boolean hasElements;
+
+    RequestParser(Message prototype, int messageBytesMax) {
+        this.prototype = prototype;
+        this.messageBytesMax = messageBytesMax;
+        // Only a status request has a use for unknown fields; see StatusStopCheck.
+        this.hasElements =
+                prototype instanceof StatusRequest
+                        || prototype.getDescriptorForType().getFields().stream()
+                                .anyMatch(RequestCost::isElement);
+        this.parser =
+                hasElements
+                        ? prototype.getParserForType()
+                        : DiscardUnknownFieldsParser.wrap(prototype.getParserForType());
+    }
 
     /** Measures {@code message} without allocating its parsed form. */
-    Cost measure(MessageDeframer.Message message) {
+    Cost measure(
+            MessageDeframer.Message message,
+            @Nullable Decompressor decompressor,
+            long elementsMax) {
         if (!message.compressed()) {
-            return measure(message.bytes().size(), message.bytes().newCodedInput());
+            ByteString bytes = message.bytes();
+            return Cost.of(
+                    bytes.size(),
+                    hasElements ? countElements(bytes.newCodedInput(), elementsMax) : 0);
         }
-        try (InputStream forLength = decompress(message);
-                InputStream forElements = decompress(message)) {
+
+        try (InputStream forLength = decompress(message, decompressor);
+                InputStream forElements = decompress(message, decompressor)) {
             long length = forLength.skip(messageBytesMax);
             if (forLength.read() >= 0) {
                 throw Status.RESOURCE_EXHAUSTED
@@ -54,27 +87,31 @@ record RequestParser(
                                         + messageBytesMax)
                         .asRuntimeException();
             }
-            return measure(length, CodedInputStream.newInstance(forElements));
+            return Cost.of(
+                    length,
+                    hasElements
+                            ? countElements(CodedInputStream.newInstance(forElements), elementsMax)
+                            : 0);
         } catch (IOException corrupt) {
             throw corruptCompression();
         }
     }
 
-    private Cost measure(long length, CodedInputStream in) {
+    private long countElements(CodedInputStream in, long elementsMax) {
         Descriptor type = prototype.getDescriptorForType();
         long elements = RequestCost.countElements(in, type, elementsMax);
         if (elements > elementsMax) {
             throw RequestCost.tooManyElements(type, elementsMax);
         }
-        return new Cost(RequestCost.of(length, elements), elements);
+        return elements;
     }
 
     /** Parses a message that {@link #measure} has accepted. */
-    Message parse(MessageDeframer.Message message) {
+    Message parse(MessageDeframer.Message message, @Nullable Decompressor decompressor) {
         if (!message.compressed()) {
             return parse(message.bytes().newCodedInput());
         }
-        try (InputStream plain = decompress(message)) {
+        try (InputStream plain = decompress(message, decompressor)) {
             return parse(CodedInputStream.newInstance(plain));
         } catch (IOException corrupt) {
             throw corruptCompression();
@@ -89,7 +126,7 @@ record RequestParser(
         // A view keeps the whole message, so only for requests of which the service keeps no field.
         in.enableAliasing(isTxn || prototype instanceof PutRequest);
         try {
-            Message request = prototype.getParserForType().parseFrom(in);
+            Message request = parser.parseFrom(in);
             in.checkLastTagWas(0);
             return request;
         } catch (InvalidProtocolBufferException malformed) {
@@ -99,7 +136,9 @@ record RequestParser(
         }
     }
 
-    private InputStream decompress(MessageDeframer.Message message) throws IOException {
+    private static InputStream decompress(
+            MessageDeframer.Message message, @Nullable Decompressor decompressor)
+            throws IOException {
         if (decompressor == null) {
             throw internal("grpc: compressed flag set with identity or empty encoding");
         }

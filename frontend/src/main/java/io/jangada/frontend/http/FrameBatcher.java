@@ -1,6 +1,7 @@
 package io.jangada.frontend.http;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Encodes consecutive short HTTP/2 frames into one buffer. Netty's writer takes two buffers and two
@@ -111,42 +113,49 @@ final class FrameBatcher extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    private Batch openBatch(ChannelHandlerContext context) {
+    /** Writes a frame's header, and returns the buffer, which has room for the payload. */
+    private ByteBuf beginFrame(
+            ChannelHandlerContext context, int payloadBytes, byte type, int flags, int streamId) {
         if (batch == null) {
             batch = new Batch(context.alloc().directBuffer(INITIAL_BYTES), new ArrayList<>());
         }
-        return batch;
+        return batch.frames
+                .ensureWritable(Http2CodecUtil.FRAME_HEADER_LENGTH + payloadBytes)
+                .writeInt(payloadBytes << Byte.SIZE | type)
+                .writeByte(flags)
+                .writeInt(streamId);
     }
 
-    /** Writes the payload of a frame. */
-    private interface Payload {
-        void writeTo(ByteBuf frames) throws Http2Exception;
-    }
-
-    private ChannelFuture append(
-            ChannelHandlerContext context,
-            byte type,
-            int flags,
-            int streamId,
-            Payload payload,
-            ChannelPromise promise) {
-        Batch open = openBatch(context);
-        ByteBuf frames = open.frames;
-        int start = frames.writerIndex();
-        try {
-            payload.writeTo(frames.writeInt(0).writeByte(flags).writeInt(streamId));
-        } catch (Http2Exception | RuntimeException | OutOfMemoryError failure) {
-            frames.writerIndex(start);
-            return promise.setFailure(failure);
-        }
-        int length = frames.writerIndex() - start - Http2CodecUtil.FRAME_HEADER_LENGTH;
-        frames.setInt(start, length << Byte.SIZE | type);
+    private ChannelFuture endFrame(ChannelHandlerContext context, ChannelPromise promise) {
+        Batch open = Objects.requireNonNull(batch);
         open.promises.add(promise);
         unsentFrames++;
-        if (frames.writerIndex() >= BATCH_BYTES) {
+        if (open.frames.writerIndex() >= BATCH_BYTES) {
             writeBatch(context);
         }
         return promise;
+    }
+
+    /** Like the {@link #writer}'s method, for a part of an array that does not end its stream. */
+    ChannelFuture writeData(
+            ChannelHandlerContext context,
+            int streamId,
+            byte[] data,
+            int offset,
+            int bytes,
+            ChannelPromise promise) {
+        if (ownContext == null || bytes > PAYLOAD_BYTES_MAX) {
+            return writer.writeData(
+                    context,
+                    streamId,
+                    Unpooled.wrappedBuffer(data, offset, bytes),
+                    0,
+                    false,
+                    promise);
+        }
+        beginFrame(ownContext, bytes, Http2FrameTypes.DATA, 0, streamId)
+                .writeBytes(data, offset, bytes);
+        return endFrame(ownContext, promise);
     }
 
     private final class Writer extends DefaultHttp2FrameWriter {
@@ -167,8 +176,17 @@ final class FrameBatcher extends ChannelOutboundHandlerAdapter {
                 return super.writeHeaders(context, streamId, headers, padding, last, promise);
             }
             int flags = Http2Flags.END_HEADERS | (last ? Http2Flags.END_STREAM : 0);
-            Payload block = frames -> hpack.encodeHeaders(streamId, headers, frames);
-            return append(ownContext, Http2FrameTypes.HEADERS, flags, streamId, block, promise);
+            ByteBuf frames = beginFrame(ownContext, 0, Http2FrameTypes.HEADERS, flags, streamId);
+            int start = frames.writerIndex() - Http2CodecUtil.FRAME_HEADER_LENGTH;
+            try {
+                hpack.encodeHeaders(streamId, headers, frames);
+            } catch (Http2Exception | RuntimeException | OutOfMemoryError failure) {
+                frames.writerIndex(start);
+                return promise.setFailure(failure);
+            }
+            frames.setMedium(
+                    start, frames.writerIndex() - start - Http2CodecUtil.FRAME_HEADER_LENGTH);
+            return endFrame(ownContext, promise);
         }
 
         @Override
@@ -183,12 +201,15 @@ final class FrameBatcher extends ChannelOutboundHandlerAdapter {
                 return super.writeData(context, streamId, data, padding, last, promise);
             }
             int flags = last ? Http2Flags.END_STREAM : 0;
-            Payload copy = frames -> frames.writeBytes(data);
             try {
-                return append(ownContext, Http2FrameTypes.DATA, flags, streamId, copy, promise);
+                beginFrame(ownContext, data.readableBytes(), Http2FrameTypes.DATA, flags, streamId)
+                        .writeBytes(data);
+            } catch (OutOfMemoryError failure) {
+                return promise.setFailure(failure);
             } finally {
                 data.release();
             }
+            return endFrame(ownContext, promise);
         }
     }
 }

@@ -76,7 +76,7 @@ public final class Http2Exchange extends HttpExchange {
                                 context, stream.id(), headers, 0, false, context.voidPromise());
         stream.headersSent(/* isInformational= */ false);
         ChannelPromise written = context.newPromise();
-        output.track(written, body.length);
+
         http2.encoder()
                 .flowController()
                 .addFlowControlled(

@@ -46,7 +46,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
 
     final ReadGate readGate;
 
-    private final FrameBatcher batcher;
+    final FrameBatcher batcher;
     private final MeteredHeadersDecoder headersDecoder;
     private final ClientConnection client;
     private final Http2Connection.PropertyKey exchangeKey;

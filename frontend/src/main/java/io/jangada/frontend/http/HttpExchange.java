@@ -88,8 +88,8 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     }
 
     /** Returns a transfer that is not running yet. Its owner must stop it. */
-    public final Transfer newTransfer(Runnable onStalled) {
-        return new Transfer(connection.stalls, memory, () -> runGuarded(onStalled));
+    final Transfer newTransfer(Transfer.Owner owner) {
+        return new Transfer(connection.stalls, memory, owner);
     }
 
     /** Returns the request's headers, whose names are in lower case. */

@@ -1,11 +1,9 @@
 package io.jangada.frontend.http;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
-import io.netty.handler.codec.http2.Http2FrameWriter;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
@@ -15,7 +13,7 @@ import io.netty.handler.codec.http2.Http2Stream;
  * control. Its encoder would queue, split and complete each of the two by itself. Owned by the
  * connection's event loop.
  */
-final class LastMessage implements Http2RemoteFlowController.FlowControlled {
+final class LastMessage implements Http2RemoteFlowController.FlowControlled, ChannelFutureListener {
     private final Http2Handler http2;
     private final Http2Stream stream;
     private final ResponseOutput output;
@@ -23,6 +21,9 @@ final class LastMessage implements Http2RemoteFlowController.FlowControlled {
     private final Http2Headers trailers;
     private final ChannelPromise written;
     private int sentBytes;
+
+    /** The bytes of the last slice, which {@link #written} reports together with the trailers. */
+    private int lastSliceBytes;
 
     /**
      * @param body not empty
@@ -41,6 +42,8 @@ final class LastMessage implements Http2RemoteFlowController.FlowControlled {
         this.body = body;
         this.trailers = trailers;
         this.written = written;
+        output.begin(body.length);
+        ChannelFuture _ = written.addListener(this);
     }
 
     @Override
@@ -51,24 +54,39 @@ final class LastMessage implements Http2RemoteFlowController.FlowControlled {
     @Override
     public void write(ChannelHandlerContext context, int allowedBytes) {
         int bytes = Math.min(size(), Math.min(allowedBytes, WriteSlicer.SLICE_BYTES));
-        if (bytes == 0) {
-            return;
-        }
-        Http2FrameWriter frames = http2.encoder().frameWriter();
-        ByteBuf slice = Unpooled.wrappedBuffer(body, sentBytes, bytes);
-        sentBytes += bytes;
-        output.slicer.count(
-                frames.writeData(context, stream.id(), slice, 0, false, context.newPromise()),
-                bytes,
-                output);
-        if (size() == 0) {
-            ChannelFuture _ = frames.writeHeaders(context, stream.id(), trailers, 0, true, written);
+        if (bytes == size()) {
+            ChannelFuture _ = writeSlice(context, bytes, context.voidPromise());
+            lastSliceBytes = bytes;
+            ChannelFuture _ =
+                    http2.encoder()
+                            .frameWriter()
+                            .writeHeaders(context, stream.id(), trailers, 0, true, written);
+        } else if (bytes > 0) {
+            output.slicer.count(writeSlice(context, bytes, context.newPromise()), bytes, output);
         }
     }
 
+    private ChannelFuture writeSlice(
+            ChannelHandlerContext context, int bytes, ChannelPromise promise) {
+        ChannelFuture slice =
+                http2.batcher.writeData(context, stream.id(), body, sentBytes, bytes, promise);
+        sentBytes += bytes;
+        return slice;
+    }
+
     @Override
-    public void writeComplete() {
-        http2.closeStreamLocal(stream, written);
+    public void writeComplete() {}
+
+    /** The socket has taken the trailers, or never will. */
+    @Override
+    public void operationComplete(ChannelFuture result) {
+        if (result.isSuccess()) {
+            output.slicer.onSent(lastSliceBytes, output);
+        }
+        output.end(body.length);
+        if (size() == 0) {
+            http2.closeStreamLocal(stream, result);
+        }
     }
 
     @Override

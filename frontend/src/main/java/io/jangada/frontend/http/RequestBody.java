@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * one read of the socket. While it is not paused, the client has to make progress. Owned by the
  * connection's event loop.
  */
-public final class RequestBody implements RequestSource {
+public final class RequestBody implements RequestSource, Transfer.Owner {
     /** The reader of a body. */
     public interface Listener {
         /**
@@ -71,7 +71,7 @@ public final class RequestBody implements RequestSource {
 
     RequestBody(HttpExchange exchange) {
         this.exchange = exchange;
-        this.transfer = exchange.newTransfer(this::onStalled);
+        this.transfer = exchange.newTransfer(this);
         transfer.markUpload();
     }
 
@@ -173,7 +173,8 @@ public final class RequestBody implements RequestSource {
         }
     }
 
-    private void onStalled() {
+    @Override
+    public void onStalled() {
         if (listener.equals(DISCARD)) {
             exchange.sendReset();
         } else {
@@ -184,7 +185,11 @@ public final class RequestBody implements RequestSource {
     private void fail(Failure failure) {
         Listener last = listener;
         discard();
-        last.onFailed(failure);
+        try {
+            last.onFailed(failure);
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            exchange.fail(fault);
+        }
     }
 
     /** Returns whether the client has sent all of the request. */

@@ -1,13 +1,12 @@
 package io.jangada.frontend.http;
 
-import io.jangada.frontend.memory.CallMemory;
 import io.netty.util.concurrent.Future;
 
 /**
  * What an exchange has written and its client has not taken. Those bytes are charged to the call,
  * and the client has to make progress while there are any. Owned by the connection's event loop.
  */
-final class ResponseOutput {
+final class ResponseOutput implements Transfer.Owner {
     /** How long a client may take nothing of a response, which may hold a revision of the store. */
     static final int IDLE_SECONDS_MAX = 60;
 
@@ -19,7 +18,7 @@ final class ResponseOutput {
 
     final WriteSlicer slicer;
 
-    private final CallMemory memory;
+    private final HttpExchange exchange;
     private final Transfer transfer;
     private long unsentBytes;
     private int unsentWrites;
@@ -29,8 +28,8 @@ final class ResponseOutput {
         if (!exchange.isHttp2()) {
             slicer.reportTo(this);
         }
-        this.memory = exchange.memory();
-        this.transfer = exchange.newTransfer(exchange::reset);
+        this.exchange = exchange;
+        this.transfer = exchange.newTransfer(this);
         transfer.setLimits(IDLE_SECONDS_MAX, STEP_BYTES_MAX);
     }
 
@@ -40,11 +39,29 @@ final class ResponseOutput {
 
     /** Counts a write until it succeeds or fails. */
     void track(Future<?> written, long bytes) {
+        begin(bytes);
+        Future<?> _ = written.addListener(_ -> end(bytes));
+    }
+
+    /** Counts a write until {@link #end}. */
+    void begin(long bytes) {
         unsentWrites++;
         unsentBytes += bytes;
-        memory.setUnsentBytes(unsentBytes);
+        exchange.memory().setUnsentBytes(unsentBytes);
         transfer.start();
-        Future<?> _ = written.addListener(_ -> onWritten(bytes));
+    }
+
+    void end(long bytes) {
+        unsentBytes -= bytes;
+        exchange.memory().setUnsentBytes(unsentBytes);
+        if (--unsentWrites == 0) {
+            transfer.complete();
+        }
+    }
+
+    @Override
+    public void onStalled() {
+        exchange.reset();
     }
 
     /** Counts a part of a write that the socket has taken. */
@@ -54,14 +71,6 @@ final class ResponseOutput {
 
     /** Call this when everything is sent, but the call lasts until the client closes it. */
     void releaseResponse() {
-        memory.response().clear();
-    }
-
-    private void onWritten(long bytes) {
-        unsentBytes -= bytes;
-        memory.setUnsentBytes(unsentBytes);
-        if (--unsentWrites == 0) {
-            transfer.complete();
-        }
+        exchange.memory().response().clear();
     }
 }

@@ -21,9 +21,14 @@ public final class Transfer {
     /** Ends a stalled upload before a call with etcdctl's timeout of 5 s gives up waiting. */
     static final int URGENT_STEP_SECONDS_MAX = 2;
 
+    /** Ends the call or the connection of a transfer that has stalled. */
+    interface Owner {
+        void onStalled();
+    }
+
     private final StallMonitor monitor;
     private final CallMemory memory;
-    private final Runnable onStalled;
+    private final Owner owner;
     private int idleSecondsMax = IDLE_SECONDS_MAX;
     private long stepBytesMax = Long.MAX_VALUE;
     private boolean upload;
@@ -36,10 +41,10 @@ public final class Transfer {
     @Nullable Transfer older;
     @Nullable Transfer newer;
 
-    Transfer(StallMonitor monitor, CallMemory memory, Runnable onStalled) {
+    Transfer(StallMonitor monitor, CallMemory memory, Owner owner) {
         this.monitor = monitor;
         this.memory = memory;
-        this.onStalled = onStalled;
+        this.owner = owner;
     }
 
     /** Replaces the limits of a request. */
@@ -115,7 +120,7 @@ public final class Transfer {
             if (upload) {
                 memory.onUploadStalled();
             }
-            onStalled.run();
+            owner.onStalled();
         }
     }
 }

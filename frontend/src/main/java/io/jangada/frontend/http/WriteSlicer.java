@@ -98,10 +98,14 @@ final class WriteSlicer extends ChannelOutboundHandlerAdapter {
         Future<?> _ =
                 written.addListener(result -> {
                     if (result.isSuccess()) {
-                        sentBytes += bytes;
-                        owner.advance(bytes);
+                        onSent(bytes, owner);
                     }
                 });
+    }
+
+    void onSent(int bytes, ResponseOutput owner) {
+        sentBytes += bytes;
+        owner.advance(bytes);
     }
 
     @Override
