@@ -4,8 +4,8 @@ import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.VersionReader;
 import io.jangada.kv.internal.record.ApiAccess;
+import io.jangada.kv.internal.record.ExternalValue;
 import io.jangada.kv.internal.record.PairSizes;
-import io.jangada.kv.internal.record.StoredValue;
 import io.jangada.kv.internal.record.VersionIndex;
 
 import java.util.function.Function;
@@ -33,8 +33,8 @@ final class PackageAccess extends ApiAccess {
     }
 
     @Override
-    public Value value(StoredValue stored) {
-        return Value.onDisk(stored);
+    public Value value(ExternalValue content) {
+        return Value.wrap(content);
     }
 
     @Override

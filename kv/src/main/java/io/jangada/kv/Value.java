@@ -1,5 +1,6 @@
 package io.jangada.kv;
 
+import io.jangada.kv.internal.record.ExternalValue;
 import io.jangada.kv.internal.record.StoredValue;
 
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ public final class Value implements Comparable<Value> {
     /** The value of zero bytes. */
     public static final Value EMPTY = new Value(new byte[0]);
 
-    /** A byte array or a {@link StoredValue}. A second field would enlarge every value. */
+    /** A byte array or an {@link ExternalValue}. A second field would enlarge every value. */
     private final Object content;
 
     private Value(Object content) {
@@ -45,8 +46,8 @@ public final class Value implements Comparable<Value> {
         return new Value(bytes);
     }
 
-    static Value onDisk(StoredValue stored) {
-        return new Value(stored);
+    static Value wrap(ExternalValue content) {
+        return new Value(content);
     }
 
     /** Null if the bytes are on the heap. */
@@ -56,14 +57,12 @@ public final class Value implements Comparable<Value> {
 
     /** The bytes themselves, which the caller must not modify. */
     byte[] array() {
-        return content instanceof byte[] bytes ? bytes : ((StoredValue) content).read();
+        return content instanceof byte[] bytes ? bytes : ((ExternalValue) content).read();
     }
 
     /** The number of bytes. */
     public int size() {
-        return content instanceof byte[] bytes
-                ? bytes.length
-                : ((StoredValue) content).version().valueSize();
+        return content instanceof byte[] bytes ? bytes.length : ((ExternalValue) content).size();
     }
 
     public boolean isEmpty() {
@@ -72,7 +71,11 @@ public final class Value implements Comparable<Value> {
 
     /** Writes all bytes to {@code target}, which must have {@link #size} bytes remaining. */
     public void writeTo(ByteBuffer target) {
-        target.put(array());
+        if (content instanceof byte[] bytes) {
+            target.put(bytes);
+        } else {
+            ((ExternalValue) content).writeTo(target);
+        }
     }
 
     /** A read-only view of all bytes. */

@@ -54,9 +54,14 @@ public final class CommandExecutor {
     public Result apply(Command command, long quotaBytes, ResultMeter budget) {
         storage.startCommand();
         budget.startCommand();
-        Result result = budget.rollBackOnFailure(() -> applyCommand(command, quotaBytes, budget));
-        storage.endCommand();
-        return result;
+        try {
+            Result result = applyCommand(command, quotaBytes, budget);
+            storage.endCommand();
+            return result;
+        } catch (RuntimeException failure) {
+            budget.closePins();
+            throw failure;
+        }
     }
 
     private Result applyCommand(Command command, long quotaBytes, ResultMeter budget) {

@@ -199,6 +199,7 @@ public final class ResultMeter {
     /** Notes that the writer builds the result, while all other commands wait. */
     public void startCommand() {
         forCommand = true;
+        pins.clear();
     }
 
     /** Counts the pairs of a range that is sorted in passes, and their cost. */
@@ -247,7 +248,14 @@ public final class ResultMeter {
         pins.add(pin);
     }
 
-    /** Builds a result. If that throws, the budget is as before and no new pin stays open. */
+    /** Call this if the command or the read throws, and so returns no result to be released. */
+    public void closePins() {
+        pins.forEach(RevisionPin::close);
+    }
+
+    /**
+     * Builds a read's result. If that throws, the budget is as before and no new pin stays open.
+     */
     public Result rollBackOnFailure(Supplier<Result> request) {
         long bytesBefore = bytes;
         long keysBefore = keys;
@@ -267,7 +275,7 @@ public final class ResultMeter {
             keysInPasses = inPassesBefore;
             exceeded = exceededBefore;
             sortLimitExceeded = sortExceededBefore;
-            pins.forEach(RevisionPin::close);
+            closePins();
             throw failure;
         }
     }

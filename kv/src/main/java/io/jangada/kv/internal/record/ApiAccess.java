@@ -49,7 +49,7 @@ public abstract class ApiAccess {
 
     public abstract Value value(byte[] bytes);
 
-    public abstract Value value(StoredValue stored);
+    public abstract Value value(ExternalValue content);
 
     /** Takes over {@code pin}. */
     public abstract StoredPairs pairs(

@@ -9,8 +9,14 @@ import io.jangada.kv.internal.mvcc.VersionReader;
  *
  * @param pin keeps the value, until the receiver of the result releases it
  */
-public record StoredValue(StoredVersion version, VersionReader reader, RevisionPin pin) {
+public record StoredValue(StoredVersion version, VersionReader reader, RevisionPin pin)
+        implements ExternalValue {
+    @Override
+    public int size() {
+        return version.valueSize();
+    }
 
+    @Override
     public byte[] read() {
         pin.requireOpen();
         return ApiAccess.get().bytes(reader.load(version).value());

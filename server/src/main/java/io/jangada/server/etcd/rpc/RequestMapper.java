@@ -17,8 +17,10 @@ import io.jangada.kv.Span;
 import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.internal.record.ApiAccess;
+import io.jangada.kv.internal.record.ExternalValue;
 import io.jangada.server.etcd.state.EtcdError;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,7 +31,7 @@ public final class RequestMapper {
     public static Put put(PutRequest request) {
         return new Put(
                 key(request.getKey()),
-                value(request.getValue()),
+                view(request.getValue()),
                 request.getLease(),
                 request.getPrevKv(),
                 request.getIgnoreValue(),
@@ -128,6 +130,28 @@ public final class RequestMapper {
 
     public static Key key(ByteString bytes) {
         return bytes.isEmpty() ? Key.EMPTY : ApiAccess.get().key(bytes.toByteArray());
+    }
+
+    /** A put's value is only copied into its log entry, so it needs no array of its own. */
+    private static Value view(ByteString bytes) {
+        return bytes.isEmpty() ? Value.EMPTY : ApiAccess.get().value(new ValueInRequest(bytes));
+    }
+
+    private record ValueInRequest(ByteString bytes) implements ExternalValue {
+        @Override
+        public int size() {
+            return bytes.size();
+        }
+
+        @Override
+        public byte[] read() {
+            return bytes.toByteArray();
+        }
+
+        @Override
+        public void writeTo(ByteBuffer target) {
+            bytes.copyTo(target);
+        }
     }
 
     private static Value value(ByteString bytes) {
