@@ -6,6 +6,7 @@ import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.node.internal.thread.PartScheduler;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,11 @@ final class InternalFactories extends NodeAccess {
     @Override
     public void proposeTestEntry(Node<?> node) {
         node.proposeTestEntry();
+    }
+
+    @Override
+    public Status publishedStatus(Node<?> node) {
+        return node.publishedStatus();
     }
 
     @Override

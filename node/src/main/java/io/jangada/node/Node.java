@@ -220,6 +220,10 @@ public final class Node<R> implements AutoCloseable {
         member.context.inbox().report(new DriverInbox.TestEntryRequested());
     }
 
+    Status publishedStatus() {
+        return member.driver.published().status();
+    }
+
     boolean isStalledWithCluster() {
         return member.driver.monitor().isStalledWithCluster();
     }

@@ -13,6 +13,7 @@ import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.ServerId;
+import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,9 @@ public abstract class NodeAccess {
      * lost.
      */
     public abstract void proposeTestEntry(Node<?> node);
+
+    /** Like {@link Node#status}, but its applied index may lag, which saves a copy. */
+    public abstract Status publishedStatus(Node<?> node);
 
     /** Whether the member is stalled only because its cluster cannot commit. */
     public abstract boolean isStalledWithCluster(Node<?> node);

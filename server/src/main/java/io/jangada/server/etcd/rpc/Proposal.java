@@ -69,7 +69,7 @@ final class Proposal extends ProposalQueue.Write implements ProposalCompletion<R
         this.state = executor.stateMemory();
         this.call = call;
         this.listener = listener;
-        this.before = replica.status();
+        this.before = replica.publishedStatus();
         this.limitHeld = replica.isRequestLimitHeld();
     }
 

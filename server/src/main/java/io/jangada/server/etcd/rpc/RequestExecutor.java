@@ -139,7 +139,7 @@ public final class RequestExecutor {
                 .setClusterId(replica.clusterId())
                 .setMemberId(replica.self().value())
                 .setRevision(revision)
-                .setRaftTerm(replica.status().currentTerm())
+                .setRaftTerm(replica.publishedStatus().currentTerm())
                 .build();
     }
 

@@ -267,9 +267,14 @@ public final class Replica implements TimerHost {
         return node.status();
     }
 
+    /** Like {@link #status}, for a caller that needs no applied index. */
+    public Status publishedStatus() {
+        return nodeAccess.publishedStatus(node);
+    }
+
     /** Returns the leader of the current term, or null if this member knows none. */
     public @Nullable ServerId leader() {
-        return node.status().leader();
+        return publishedStatus().leader();
     }
 
     @Override
