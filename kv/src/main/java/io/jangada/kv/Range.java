@@ -104,7 +104,10 @@ public record Range(
         public static @Nullable Sort of(int order, int target) {
             Order named = Order.of(order);
             Target by = Target.of(target);
-            return named == null || by == null ? null : new Sort(named, by);
+            if (named == null || by == null) {
+                return null;
+            }
+            return named == Order.NONE && by == Target.KEY ? BY_KEY : new Sort(named, by);
         }
 
         /** Whether this is ascending key order. */

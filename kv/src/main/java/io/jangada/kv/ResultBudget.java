@@ -3,6 +3,7 @@ package io.jangada.kv;
 import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 
+import java.util.List;
 import java.util.function.LongPredicate;
 
 /**
@@ -166,8 +167,8 @@ public final class ResultBudget {
             case Result.RangeResult range -> bytesOf(range.kvs());
             case Result.TxnResult txn -> {
                 long sum = 0;
-                for (Result.Answer answer : txn.results()) {
-                    sum += bytesOf(answer);
+                for (int i = 0; i < txn.results().size(); i++) {
+                    sum += bytesOf(txn.results().get(i));
                 }
                 yield sum;
             }
@@ -177,7 +178,7 @@ public final class ResultBudget {
         };
     }
 
-    private static long bytesOf(Iterable<KeyValue> pairs) {
+    private static long bytesOf(List<KeyValue> pairs) {
         if (pairs instanceof StoredPairs stored) {
             return stored.bytes();
         }

@@ -83,9 +83,9 @@ public final class Rules {
         if (countReads(txn) > READS_PER_OPERATION * limits.operationsMax()) {
             return Refusal.TOO_MANY_OPERATIONS;
         }
-        boolean disjoint =
-                TxnWriteSet.of(txn.success()) != null && TxnWriteSet.of(txn.failure()) != null;
-        return disjoint ? null : Refusal.DUPLICATE_KEY;
+        return TxnWriteSet.hasCollision(txn.success()) || TxnWriteSet.hasCollision(txn.failure())
+                ? Refusal.DUPLICATE_KEY
+                : null;
     }
 
     /**
@@ -93,9 +93,11 @@ public final class Rules {
      * cover the whole store, and one request could hold many thousands.
      */
     private static long countReads(Txn txn) {
-        long reads =
-                txn.compares().stream().filter(compare -> !compare.span().isSingleKey()).count();
-        return reads + countReads(txn.success()) + countReads(txn.failure());
+        long reads = countReads(txn.success()) + countReads(txn.failure());
+        for (Compare compare : txn.compares()) {
+            reads += compare.span().isSingleKey() ? 0 : 1;
+        }
+        return reads;
     }
 
     private static long countReads(List<Operation> operations) {

@@ -20,7 +20,15 @@ public record Txn(List<Compare> compares, List<Operation> success, List<Operatio
      * entry. A nested transaction always counts as a write.
      */
     public boolean isReadOnly() {
-        return success.stream().allMatch(Range.class::isInstance)
-                && failure.stream().allMatch(Range.class::isInstance);
+        return hasOnlyRanges(success) && hasOnlyRanges(failure);
+    }
+
+    private static boolean hasOnlyRanges(List<Operation> branch) {
+        for (Operation operation : branch) {
+            if (!(operation instanceof Range)) {
+                return false;
+            }
+        }
+        return true;
     }
 }

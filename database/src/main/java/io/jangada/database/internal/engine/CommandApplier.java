@@ -46,8 +46,8 @@ public final class CommandApplier {
             case Result.DeleteResult delete -> delete.deleted();
             case Result.TxnResult txn -> {
                 long changes = 0;
-                for (Result.Answer answer : txn.results()) {
-                    changes += countChanges(answer);
+                for (int i = 0; i < txn.results().size(); i++) {
+                    changes += countChanges(txn.results().get(i));
                 }
                 yield changes;
             }

@@ -80,8 +80,8 @@ final class QuotaAlarm {
 
     private static long cost(List<Operation> branch) {
         long cost = 0;
-        for (Operation operation : branch) {
-            if (operation instanceof Command command) {
+        for (int i = 0; i < branch.size(); i++) {
+            if (branch.get(i) instanceof Command command) {
                 cost += cost(command);
             }
         }

@@ -71,7 +71,8 @@ final class RangeCompares implements Predicate<Compare> {
     }
 
     private static void collect(Txn txn, List<Compare> into) {
-        for (Compare compare : txn.compares()) {
+        for (int i = 0; i < txn.compares().size(); i++) {
+            Compare compare = txn.compares().get(i);
             if (!compare.span().isSingleKey()) {
                 into.add(compare);
             }
@@ -81,8 +82,8 @@ final class RangeCompares implements Predicate<Compare> {
     }
 
     private static void collect(List<Operation> branch, List<Compare> into) {
-        for (Operation operation : branch) {
-            if (operation instanceof Txn nested) {
+        for (int i = 0; i < branch.size(); i++) {
+            if (branch.get(i) instanceof Txn nested) {
                 collect(nested, into);
             }
         }

@@ -33,8 +33,8 @@ record TxnPlan(boolean succeeded, List<Operation> operations, List<TxnPlan> nest
         }
         List<Operation> operations = succeeded ? txn.success() : txn.failure();
         List<TxnPlan> nested = new ArrayList<>();
-        for (Operation operation : operations) {
-            if (operation instanceof Txn inner) {
+        for (int i = 0; i < operations.size(); i++) {
+            if (operations.get(i) instanceof Txn inner) {
                 nested.add(of(inner, holds));
             }
         }
@@ -47,7 +47,8 @@ record TxnPlan(boolean succeeded, List<Operation> operations, List<TxnPlan> nest
      */
     @Nullable Refusal check(Function<Operation, @Nullable Refusal> rule) {
         int next = 0;
-        for (Operation operation : operations) {
+        for (int i = 0; i < operations.size(); i++) {
+            Operation operation = operations.get(i);
             Refusal refusal =
                     operation instanceof Txn
                             ? nested.get(next++).check(rule)

@@ -28,36 +28,40 @@ public final class TxnWriteSet {
     private NavigableSet<Key> puts = new TreeSet<>();
     private List<Span> deletes = new ArrayList<>();
 
+    /** Whether two operations of a branch collide. */
+    public static boolean hasCollision(List<Operation> branch) {
+        boolean single = branch.size() == 1 && !(branch.getFirst() instanceof Txn);
+        return !single && of(branch) == null;
+    }
+
     /** The write set of a branch; null if two of its operations collide. */
-    public static @Nullable TxnWriteSet of(List<Operation> branch) {
+    private static @Nullable TxnWriteSet of(List<Operation> branch) {
         TxnWriteSet all = new TxnWriteSet();
         for (Operation operation : branch) {
-            TxnWriteSet one = of(operation);
-            if (one == null || all.collides(one)) {
+            if (!all.tryAdd(operation)) {
                 return null;
             }
-            all.add(one);
         }
         return all;
     }
 
-    private static @Nullable TxnWriteSet of(Operation operation) {
-        TxnWriteSet one = new TxnWriteSet();
-        switch (operation) {
-            case Range ignored -> {}
-            case Put put -> one.puts.add(put.key());
-            case DeleteRange delete -> one.deletes.add(delete.span());
-            case Txn txn -> {
-                TxnWriteSet success = of(txn.success());
-                TxnWriteSet failure = of(txn.failure());
-                if (success == null || failure == null) {
-                    return null;
-                }
-                one.add(success);
-                one.add(failure);
-            }
+    private boolean tryAdd(Operation operation) {
+        return switch (operation) {
+            case Range ignored -> true;
+            case Put put -> !isDeleted(put.key()) && puts.add(put.key());
+            case DeleteRange delete ->
+                    !containsAny(delete.span(), puts) && deletes.add(delete.span());
+            case Txn txn -> tryAddEither(of(txn.success()), of(txn.failure()));
+        };
+    }
+
+    private boolean tryAddEither(@Nullable TxnWriteSet success, @Nullable TxnWriteSet failure) {
+        if (success == null || failure == null || collides(success) || collides(failure)) {
+            return false;
         }
-        return one;
+        add(success);
+        add(failure);
+        return true;
     }
 
     private boolean collides(TxnWriteSet other) {
@@ -70,14 +74,17 @@ public final class TxnWriteSet {
                 : other.stream().anyMatch(one::contains);
     }
 
+    private boolean isDeleted(Key key) {
+        return !deletes.isEmpty() && deletes.stream().anyMatch(span -> span.contains(key));
+    }
+
     private boolean deletesAny(NavigableSet<Key> keys) {
-        for (Span span : deletes) {
-            Key first = keys.ceiling(span.key());
-            if (first != null && span.contains(first)) {
-                return true;
-            }
-        }
-        return false;
+        return deletes.stream().anyMatch(span -> containsAny(span, keys));
+    }
+
+    private static boolean containsAny(Span span, NavigableSet<Key> keys) {
+        Key first = keys.ceiling(span.key());
+        return first != null && span.contains(first);
     }
 
     /** Merges the smaller set into the larger, so that deep nesting stays cheap. */

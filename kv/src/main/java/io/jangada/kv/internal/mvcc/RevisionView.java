@@ -1,6 +1,7 @@
 package io.jangada.kv.internal.mvcc;
 
 import io.jangada.kv.Compare;
+import io.jangada.kv.Key;
 import io.jangada.kv.Page;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
@@ -61,7 +62,12 @@ public record RevisionView(VersionReader versions, long revision) {
 
     /** Whether a compare is true. */
     public boolean evaluate(Compare compare) {
+        if (compare.span().isSingleKey()) {
+            KeyVersion one = liveVersion(compare.span().key());
+            return one == null ? evaluateOnMissingKey(compare) : evaluate(compare, one);
+        }
         boolean any = false;
+
         for (KeyVersion kv : live(compare.span(), Long.MAX_VALUE)) {
             any = true;
             if (!evaluate(compare, kv)) {
@@ -80,9 +86,13 @@ public record RevisionView(VersionReader versions, long revision) {
         if (!span.isSingleKey()) {
             return live(KeyInterval.of(span), wanted);
         }
-        KeyVersions history = versions.get(span.key());
-        KeyVersion one = history == null ? null : liveVersion(history);
+        KeyVersion one = liveVersion(span.key());
         return one == null ? List.<KeyVersion>of() : List.of(one);
+    }
+
+    private @Nullable KeyVersion liveVersion(Key key) {
+        KeyVersions history = versions.get(key);
+        return history == null ? null : liveVersion(history);
     }
 
     @Nullable KeyVersion liveVersion(KeyVersions history) {
