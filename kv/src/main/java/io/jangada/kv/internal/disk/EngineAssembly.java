@@ -74,7 +74,7 @@ public final class EngineAssembly implements AssemblyTarget {
     public void add(KeyValue version) {
         StoredVersion replaced = last != null && last.key().equals(version.key()) ? last : null;
         last = StoredVersion.of(version, nextId++, replaced != null);
-        versionRecords.write(replaced, last);
+        versionRecords.write(replaced, version, last.id());
         if (version.modRevision() < firstLoggedRevision) {
             sizes.add(null, version);
         }

@@ -280,12 +280,11 @@ public final class EngineVersionStorage implements VersionStorage {
             summaryKey = Records.changeKey(pair.modRevision(), Records.SUMMARY_SLOT);
             buffer.reserve(Table.CHANGES, summaryKey);
         }
-        StoredVersion version = StoredVersion.of(pair, nextId++, replaced != null);
-        byte[] record = versionRecords.write(replaced, version);
+        byte[] record = versionRecords.write(replaced, pair, nextId++);
         if (pair.isTombstone()) {
             cache.remove(pair.key()); // A large delete would otherwise fill it with tombstones.
         } else {
-            cache.update(version, record);
+            cache.update(pair.key(), record, pair.value());
         }
         revisionChanges++;
         buffer.writeIfFull();

@@ -97,7 +97,8 @@ public final class HeadCache {
     /** Caches a version that was the newest at some time after the slot held {@code seen}. */
     void fill(int slot, HeadBucket seen, StoredVersion head) {
         if (admits(head.key())
-                && replace(slot, seen, with(seen, head, Records.encode(head), Integer.MAX_VALUE))) {
+                && replace(
+                        slot, seen, with(seen, head.key(), Records.encode(head), head.value()))) {
             evict();
         }
     }
@@ -116,16 +117,17 @@ public final class HeadCache {
     }
 
     /** The writer calls this after it has written a head, whose encoding is {@code record}. */
-    void update(StoredVersion head, byte[] record) {
-        if (!admits(head.key())) {
-            remove(head.key());
+    void update(Key key, byte[] record, Value value) {
+        if (!admits(key)) {
+            remove(key);
             return;
         }
-        int slot = slotOf(head.key());
+        Value kept = value.size() > WRITTEN_VALUE_BYTES_MAX ? null : value;
+        int slot = slotOf(key);
         HeadBucket old;
         do {
             old = bucket(slot);
-        } while (!replace(slot, old, with(old, head, record, WRITTEN_VALUE_BYTES_MAX)));
+        } while (!replace(slot, old, with(old, key, record, kept)));
         evict();
     }
 
@@ -138,14 +140,13 @@ public final class HeadCache {
         } while (!replace(slot, old, old.without(ApiAccess.get().bytes(key))));
     }
 
-    private HeadBucket with(
-            HeadBucket bucket, StoredVersion head, byte[] record, int valueBytesMax) {
-        int size = head.valueSize();
-        Value value = head.isInline() || size > valueBytesMax || !fits(size) ? null : head.value();
+    private HeadBucket with(HeadBucket bucket, Key key, byte[] record, @Nullable Value value) {
         return bucket.with(
-                ApiAccess.get().bytes(head.key()),
+                ApiAccess.get().bytes(key),
                 record,
-                value == null ? null : ApiAccess.get().bytes(value));
+                value == null || Records.isInline(value.size()) || !fits(value.size())
+                        ? null
+                        : ApiAccess.get().bytes(value));
     }
 
     /** Whether a key or a value of this size is small enough to be cached. */

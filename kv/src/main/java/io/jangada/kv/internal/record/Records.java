@@ -9,6 +9,7 @@ import io.jangada.kv.Lease;
 import io.jangada.kv.Span;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.internal.mvcc.KeyVersion;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.StoreState;
@@ -203,23 +204,38 @@ public final class Records {
     }
 
     static RecordOutput putVersion(RecordOutput out, StoredVersion version) {
-        out.putByte(
-                        (version.hasPrevious() ? HAS_PREVIOUS : 0)
-                                | (version.lease() == 0 ? 0 : HAS_LEASE))
-                .putVarint(version.id())
+        return putVersion(out, version, version.id(), version.hasPrevious(), version.value());
+    }
+
+    /**
+     * @param value may be null unless it {@linkplain #isInline is inline}
+     */
+    static RecordOutput putVersion(
+            RecordOutput out,
+            KeyVersion version,
+            long id,
+            boolean hasPrevious,
+            @Nullable Value value) {
+        int valueSize = KeyVersion.valueSize(version);
+        out.putByte((hasPrevious ? HAS_PREVIOUS : 0) | (version.lease() == 0 ? 0 : HAS_LEASE))
+                .putVarint(id)
                 .putVarint(version.modRevision())
                 .putVarint(version.version());
         if (!version.isTombstone()) {
-            out.putVarint(version.modRevision() - version.createRevision())
-                    .putVarint(version.valueSize());
+            out.putVarint(version.modRevision() - version.createRevision()).putVarint(valueSize);
         }
         if (version.lease() != 0) {
             out.putLong(version.lease());
         }
-        if (version.isInline()) {
-            out.putBytes(ApiAccess.get().bytes(requireNonNull(version.value())));
+        if (isInline(valueSize)) {
+            out.putBytes(ApiAccess.get().bytes(requireNonNull(value)));
         }
         return out;
+    }
+
+    /** Whether a value is part of its version's records, and has none of its own. */
+    public static boolean isInline(int valueSize) {
+        return valueSize <= INLINE_VALUE_BYTES_MAX;
     }
 
     public StoredVersion version(Key key, byte[] record) {
@@ -251,7 +267,7 @@ public final class Records {
         int size = version == 0 ? 0 : in.getSize();
         long lease = (flags & HAS_LEASE) == 0 ? 0 : in.getLong();
         Value value = loaded;
-        if (size <= INLINE_VALUE_BYTES_MAX) {
+        if (isInline(size)) {
             value = size == 0 ? Value.EMPTY : ApiAccess.get().value(in.getBytes(size));
         }
         return new StoredVersion(
@@ -265,12 +281,13 @@ public final class Records {
      */
     static RecordOutput putChange(
             RecordOutput out,
-            StoredVersion version,
+            KeyVersion version,
+            long id,
             byte[] head,
             @Nullable StoredVersion replaced) {
         putKey(out, version.key()).putBytes(head);
         if (replaced != null) {
-            out.putVarint(version.id() - replaced.id())
+            out.putVarint(id - replaced.id())
                     .putVarint(version.modRevision() - replaced.modRevision())
                     .putVarint(replaced.isTombstone() ? 0 : replaced.valueSize() + 1L);
         }

@@ -46,7 +46,7 @@ public record StoredVersion(
 
     /** Whether the value is part of the version's records, and has none of its own. */
     public boolean isInline() {
-        return valueSize <= Records.INLINE_VALUE_BYTES_MAX;
+        return Records.isInline(valueSize);
     }
 
     public StoredVersion with(@Nullable Value loaded) {

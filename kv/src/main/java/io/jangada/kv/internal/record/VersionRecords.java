@@ -1,8 +1,7 @@
 package io.jangada.kv.internal.record;
 
-import static java.util.Objects.requireNonNull;
-
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyValue;
 import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.internal.record.Records.Change;
@@ -26,31 +25,26 @@ public final class VersionRecords {
     }
 
     /**
-     * Makes {@code version} the head of its key in place of {@code replaced}, and returns its
-     * record.
+     * Makes {@code pair} the head of its key in place of {@code replaced}, and returns its record.
      */
-    public byte[] write(@Nullable StoredVersion replaced, StoredVersion version) {
-        byte[] head = Records.putVersion(out.clear(), version).copy();
-        if (!version.isInline()) {
-            buffer.put(
-                    Table.VALUES,
-                    Records.valueKey(version.id()),
-                    ApiAccess.get().bytes(requireNonNull(version.value())));
+    public byte[] write(@Nullable StoredVersion replaced, KeyValue pair, long id) {
+        byte[] head =
+                Records.putVersion(out.clear(), pair, id, replaced != null, pair.value()).copy();
+        if (!Records.isInline(pair.value().size())) {
+            buffer.put(Table.VALUES, Records.valueKey(id), ApiAccess.get().bytes(pair.value()));
         }
         buffer.put(
                 Table.CHANGES,
-                Records.changeKey(version.modRevision(), version.id()),
-                Records.putChange(out.clear(), version, head, replaced).copy());
+                Records.changeKey(pair.modRevision(), id),
+                Records.putChange(out.clear(), pair, id, head, replaced).copy());
         if (replaced != null) {
             // Before the head, as a reader that sees the new head looks for this record.
             byte[] key =
-                    Records.putHistoryKey(
-                                    out.clear(), version.key(), version.modRevision(), version.id())
-                            .copy();
+                    Records.putHistoryKey(out.clear(), pair.key(), pair.modRevision(), id).copy();
             buffer.put(Table.KEYS, key, Records.putVersion(out.clear(), replaced).copy());
         }
-        buffer.put(Table.KEYS, Records.headKey(version.key()), head);
-        moveKey(version.key(), replaced == null ? 0 : replaced.lease(), version.lease());
+        buffer.put(Table.KEYS, Records.headKey(pair.key()), head);
+        moveKey(pair.key(), replaced == null ? 0 : replaced.lease(), pair.lease());
         return head;
     }
 

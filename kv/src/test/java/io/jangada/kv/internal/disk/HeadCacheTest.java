@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /** The bound of the cache, and readers that fill it while the writer changes a key. */
@@ -28,7 +29,7 @@ final class HeadCacheTest {
     }
 
     private static void update(HeadCache target, StoredVersion head) {
-        target.update(head, Records.encode(head));
+        target.update(head.key(), Records.encode(head), Objects.requireNonNull(head.value()));
     }
 
     private @Nullable StoredVersion cached(Key key) {
