@@ -42,7 +42,7 @@ public final class FlightRecorder implements Part {
     private static final System.Logger LOG = System.getLogger(FlightRecorder.class.getName());
     private static final int BUFFER_BYTES = 64 << 10;
 
-    /** The first buffer after a write starts small, because an idle member records little. */
+    /** The least size of the first buffer after a write. An idle member records little. */
     private static final int FIRST_BUFFER_BYTES = 256;
 
     private static final int DRAWS_MAX = 16;
@@ -90,6 +90,9 @@ public final class FlightRecorder implements Part {
     // Guarded by the lock of this list.
     private final List<FrameBuffer> pending = new ArrayList<>();
     private long pendingBytes;
+
+    /** Room for a little more than the last write had. */
+    private int firstBufferBytes = FIRST_BUFFER_BYTES;
 
     /** Whether more than an idle member's heartbeats was recorded since the last paced turn. */
     private boolean active;
@@ -292,7 +295,7 @@ public final class FlightRecorder implements Part {
         if (startsHalf
                 || pending.isEmpty()
                 || pending.getLast().frames().position() + size > BUFFER_BYTES) {
-            int capacity = Math.max(pending.isEmpty() ? FIRST_BUFFER_BYTES : BUFFER_BYTES, size);
+            int capacity = Math.max(pending.isEmpty() ? firstBufferBytes : BUFFER_BYTES, size);
             pending.add(new FrameBuffer(startsHalf, ByteBuffer.allocate(capacity)));
         } else if (pending.getLast().frames().remaining() < size) {
             pending.add(pending.removeLast().withRoomFor(size));
@@ -351,6 +354,8 @@ public final class FlightRecorder implements Part {
         synchronized (pending) {
             List<FrameBuffer> taken = List.copyOf(pending);
             pending.clear();
+            firstBufferBytes =
+                    Math.clamp(pendingBytes + pendingBytes / 4, FIRST_BUFFER_BYTES, BUFFER_BYTES);
             pendingBytes = 0;
             return taken;
         }
