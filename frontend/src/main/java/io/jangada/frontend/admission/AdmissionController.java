@@ -61,6 +61,7 @@ public final class AdmissionController {
     private final AtomicLong bytesInFlight = new AtomicLong();
     private final LongAdder rejected = new LongAdder();
     private final ConcurrencyLimit limit = new ConcurrencyLimit();
+    private final WriteLinger linger = new WriteLinger();
     private volatile int currentLimit = ConcurrencyLimit.MAX;
     private volatile @Nullable LagSampler sampler;
 
@@ -124,6 +125,7 @@ public final class AdmissionController {
 
     /** Returns whether the limit is below its maximum, so that it needs further samples. */
     boolean updateLimit(long lagNanos) {
+        linger.update(lagNanos);
         currentLimit = limit.update(lagNanos, inFlight.get());
         return currentLimit < ConcurrencyLimit.MAX;
     }
@@ -166,6 +168,11 @@ public final class AdmissionController {
     /** Returns the number of calls rejected since the start. */
     public long rejectedCalls() {
         return rejected.sum();
+    }
+
+    /** Returns how long writes should wait for others; see {@link WriteLinger}. */
+    public long lingerNanos() {
+        return linger.nanos();
     }
 
     /** Returns the current limit on calls in flight. */

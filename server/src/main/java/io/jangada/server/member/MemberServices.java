@@ -139,6 +139,7 @@ final class MemberServices implements AutoCloseable {
         backup = ContinuousBackup.of(config, host, state, replica, () -> ready);
         DurationHistogram walWriteLatency = measureWalWrites(replica.node());
         AdmissionController admission = new AdmissionController(replica.readiness()::isOverloaded);
+        state.machine.readLingerFrom(admission::lingerNanos);
         PeerMetrics peers = new PeerMetrics(replica.self(), transport, heartbeats);
         MemberMetrics metrics = metrics(config, admission, walWriteLatency, peers);
         CanStopEndpoint canStop =

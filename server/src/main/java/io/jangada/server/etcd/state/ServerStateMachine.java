@@ -46,6 +46,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private final List<ApplyListener> listeners;
     private volatile Runnable beforeRestoreIntoMemory = () -> {};
     private volatile LongSupplier revisionPinnedByWatches = () -> Long.MAX_VALUE;
+    private volatile LongSupplier lingerNanos = () -> 0;
     private volatile SnapshotListener snapshotListener = new SnapshotListener() {};
 
     /** Observes what is applied, on the apply thread. It must not change replicated state. */
@@ -298,6 +299,15 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         chargeState.run();
         onBatchApplied.run();
         listeners.forEach(listener -> listener.batchApplied(index));
+    }
+
+    @Override
+    public long linger() {
+        return lingerNanos.getAsLong();
+    }
+
+    public void readLingerFrom(LongSupplier nanos) {
+        lingerNanos = nanos;
     }
 
     @Override
