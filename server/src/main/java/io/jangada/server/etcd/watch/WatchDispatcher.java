@@ -284,8 +284,8 @@ public final class WatchDispatcher implements AutoCloseable {
                 eventsSent.sum());
         out.gauge(
                 "jangada_watch_memory_bytes",
-                "Memory reserved for watches and other calls that stay open, and for unsent"
-                        + " events.",
+                "Memory reserved for watches and other calls that stay open, for unsent"
+                        + " events, and for the audit log's queue.",
                 memory.usedBytes(MemoryKind.STREAMS) + memory.usedBytes(MemoryKind.EVENTS));
     }
 
