@@ -12,13 +12,8 @@ import io.jangada.server.member.ProcessTerminator;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
 import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -128,9 +123,10 @@ public final class Training {
                 members.add(start(i, "new"));
             }
             members.forEach(MemberServer::awaitReady);
+            var monitoring = new TrainingHttpClient(clientPorts.getFirst());
             do {
-                boolean _ = probe(clientPorts.getFirst(), "/health");
-                boolean _ = probe(clientPorts.getFirst(), "/metrics");
+                boolean _ = monitoring.probe("/health");
+                boolean _ = monitoring.probe("/metrics");
             } while (!clients.waitFor(PROBE_INTERVAL));
         } finally {
             clients.destroyForcibly();
@@ -138,20 +134,6 @@ public final class Training {
         if (clients.exitValue() != 0) {
             throw new IOException(
                     "the training's clients exited with status " + clients.exitValue());
-        }
-    }
-
-    /** Sends a request as a monitoring system does, and returns whether it has succeeded. */
-    private static boolean probe(int port, String path) {
-        String request =
-                "GET " + path + " HTTP/1.1\r\nHost: " + HOST + "\r\nConnection: close\r\n\r\n";
-        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-            socket.connect(new InetSocketAddress(InetAddress.ofLiteral(HOST), port));
-            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-                    .startsWith("HTTP/1.1 200");
-        } catch (IOException _) {
-            return false;
         }
     }
 
@@ -172,24 +154,27 @@ public final class Training {
                         "--listen-peer-urls=" + peer,
                         "--initial-advertise-peer-urls=" + peer,
                         "--initial-cluster=default=" + peer);
-        // The member stops at the end of its input, which is when it is healthy.
+        // The member stops at the end of its input. The JSON calls come this late so that their
+        // classes enter the cache, but not the profiles of the gRPC calls.
+        var client = new TrainingHttpClient(port);
         System.setProperty(ServerCommand.STOP_AT_END_OF_INPUT, "true");
         System.setIn(
                 new InputStream() {
                     @Override
-                    public int read() throws IOException {
+                    public int read() {
                         try {
-                            while (!probe(port, "/health")) {
+                            while (!client.probe("/health")) {
                                 Thread.sleep(POLL_INTERVAL);
                             }
-                            return -1;
-                        } catch (InterruptedException interrupted) {
-                            throw new InterruptedIOException();
+                            client.callGateway();
+                        } catch (IOException | InterruptedException failure) {
+                            abort(Thread.currentThread(), failure);
                         }
+                        return -1;
                     }
 
                     @Override
-                    public int read(byte[] buffer, int offset, int length) throws IOException {
+                    public int read(byte[] buffer, int offset, int length) {
                         return read();
                     }
                 });
