@@ -29,6 +29,8 @@ final class JsonScalars {
     private static final Pattern NUMBER =
             Pattern.compile("[-+]?[0-9.]{1,64}([eE][-+]?[0-9]{1,3})?");
 
+    private static final Pattern WHOLE_NUMBER = Pattern.compile("[-+]?[0-9]+");
+
     private JsonScalars() {}
 
     /**
@@ -49,8 +51,8 @@ final class JsonScalars {
                 case ENUM -> toEnum(text(reader, JsonToken.NUMBER), field.getEnumType());
                 case INT -> toInteger(number(reader), field, Integer.SIZE).intValue();
                 case LONG -> toInteger(number(reader), field, Long.SIZE).longValue();
-                case FLOAT -> number(reader).floatValue();
-                case DOUBLE -> number(reader).doubleValue();
+                case FLOAT -> new BigDecimal(number(reader)).floatValue();
+                case DOUBLE -> new BigDecimal(number(reader)).doubleValue();
                 case MESSAGE -> throw mismatch(field, describe(field));
             };
         } catch (IllegalArgumentException | ArithmeticException _) {
@@ -81,14 +83,18 @@ final class JsonScalars {
         return reader.nextString();
     }
 
-    private static BigDecimal number(JsonReader reader) throws IOException {
+    private static String number(JsonReader reader) throws IOException {
         String text = text(reader, JsonToken.NUMBER);
         require(NUMBER.matcher(text).matches());
-        return new BigDecimal(text);
+        return text;
     }
 
-    private static BigInteger toInteger(BigDecimal number, FieldDescriptor field, int bits) {
-        BigInteger whole = number.toBigIntegerExact();
+    private static BigInteger toInteger(String number, FieldDescriptor field, int bits) {
+        // Initializing BigDecimal would slow down a member's first call.
+        BigInteger whole =
+                WHOLE_NUMBER.matcher(number).matches()
+                        ? new BigInteger(number)
+                        : new BigDecimal(number).toBigIntegerExact();
         boolean fits =
                 switch (field.getType()) {
                     case UINT32, UINT64, FIXED32, FIXED64 ->
