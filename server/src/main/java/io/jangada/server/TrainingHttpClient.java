@@ -49,8 +49,15 @@ record TrainingHttpClient(int port) {
     /** Returns whether the status is 200. It does not wait for the end of the response. */
     private boolean send(String method, String path, String body) throws IOException {
         String request =
-                "%s %s HTTP/1.1\r\nHost: %s\r\nContent-Length: %d\r\n\r\n%s"
-                        .formatted(method, path, Training.HOST, body.length(), body);
+                String.join(
+                        "\r\n",
+                        method + " " + path + " HTTP/1.1",
+                        "Host: " + Training.HOST,
+                        "Grpc-Metadata-Hasleader: true",
+                        "Content-Length: " + body.length(),
+                        "",
+                        body);
+
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral(Training.HOST), port));
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
