@@ -116,10 +116,6 @@ public final class RunningMember<R> {
         return settings;
     }
 
-    public Host<?> host() {
-        return host;
-    }
-
     public BootGuard bootGuard() {
         return bootGuard;
     }

@@ -320,11 +320,6 @@ public final class Protocol {
                                 && TermValidator.isPlausible(message, raft.durableTerm())));
     }
 
-    /** Whether this member may vote, campaign and lead. */
-    public boolean mayVote(Facts facts) {
-        return state.readmission.mayVote(facts.admission());
-    }
-
     /** The applied index that a follower last reported to this leader, or -1. */
     public long reportedIndex(ServerId peer) {
         return state.reports.appliedIndex(peer);
