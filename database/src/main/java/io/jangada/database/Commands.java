@@ -89,6 +89,14 @@ public final class Commands {
      * @throws IllegalArgumentException if its transactions nest deeper than {@link Rules#DEPTH_MAX}
      */
     public static Bytes encode(Command command, long quotaBytes) {
+        return encode(Caller.ANONYMOUS, command, quotaBytes);
+    }
+
+    /**
+     * Encodes a command as {@link #encode(Command, long)} does, after its caller. The result equals
+     * that of {@link #withCaller}, which would copy the command.
+     */
+    public static Bytes encode(Caller caller, Command command, long quotaBytes) {
         int type =
                 switch (command) {
                     case Put ignored -> PUT;
@@ -101,11 +109,8 @@ public final class Commands {
                     case LeaseCheckpoint ignored -> LEASE_CHECKPOINT;
                     case Disarm ignored -> DISARM;
                 };
-        FieldEncoder to =
-                new FieldEncoder(
-                        1
-                                + FieldEncoder.unsignedBytes(quotaBytes)
-                                + CommandSizes.estimate(command));
+        int bytes = 1 + FieldEncoder.unsignedBytes(quotaBytes) + CommandSizes.estimate(command);
+        FieldEncoder to = AuthCodec.startEntry(caller, bytes);
         to.oneByte(version(type));
         to.oneByte(type);
         to.unsigned(quotaBytes);
@@ -156,7 +161,12 @@ public final class Commands {
      * caller is anonymous.
      */
     public static Bytes withCaller(Caller caller, Bytes command) {
-        return caller.equals(Caller.ANONYMOUS) ? command : AuthCodec.withCaller(caller, command);
+        if (caller.equals(Caller.ANONYMOUS)) {
+            return command;
+        }
+        FieldEncoder to = AuthCodec.startEntry(caller, command.size());
+        to.append(command);
+        return to.bytes();
     }
 
     /**

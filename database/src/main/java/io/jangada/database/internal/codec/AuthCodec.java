@@ -77,20 +77,22 @@ public final class AuthCodec {
         return text;
     }
 
-    /** Prefixes {@code command} with its caller. */
-    public static Bytes withCaller(Caller caller, Bytes command) {
+    /** Starts a log entry with its caller, if it has one, and leaves room for its command. */
+    public static FieldEncoder startEntry(Caller caller, int commandBytes) {
+        if (caller.equals(Caller.ANONYMOUS)) {
+            return new FieldEncoder(commandBytes);
+        }
         Key name = Key.of(caller.name());
         FieldEncoder to =
                 new FieldEncoder(
                         1
                                 + FieldEncoder.stringBytes(name.size())
                                 + FieldEncoder.unsignedBytes(caller.revision())
-                                + command.size());
+                                + commandBytes);
         to.oneByte(WITH_CALLER);
         to.key(name);
         to.unsigned(caller.revision());
-        to.append(command);
-        return to.bytes();
+        return to;
     }
 
     /** Returns the caller of a log entry. */

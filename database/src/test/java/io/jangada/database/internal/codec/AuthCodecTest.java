@@ -71,6 +71,18 @@ class AuthCodecTest {
     }
 
     @Test
+    void encodingWithCallerEqualsPrefixingTheCaller() {
+        Put put = Put.of(Key.of("a"), Value.of("1".repeat(300)));
+        Bytes command = Commands.encode(put, 1 << 20);
+        for (Caller caller : List.of(Caller.ANONYMOUS, new Caller("joão", 200))) {
+            Bytes entry = Commands.encode(caller, put, 1 << 20);
+            assertThat(entry).isEqualTo(Commands.withCaller(caller, command));
+            assertThat(AuthCodec.callerOf(entry)).isEqualTo(caller);
+            assertThat(AuthCodec.commandOf(entry)).isEqualTo(command);
+        }
+    }
+
+    @Test
     void authStateSurvivesSnapshotRoundTrip() {
         for (AuthCommand command : ALL) {
             assertThat(apply(command)).isEqualTo(new Result.Done(1));

@@ -124,7 +124,7 @@ public final class Replica implements TimerHost {
 
     /** Returns the log entry for {@code command}. */
     public Bytes encode(Caller caller, Command command) {
-        return Commands.withCaller(caller, Commands.encode(command, quotaBytes()));
+        return Commands.encode(caller, command, quotaBytes());
     }
 
     /** Returns the log entry for a change of users or roles. */

@@ -22,7 +22,7 @@ public sealed interface ModelProposal {
     record OfStore(Caller caller, Command command) implements ModelProposal {
         @Override
         public Bytes encode() {
-            return Commands.withCaller(caller, Commands.encode(command, QUOTA_BYTES));
+            return Commands.encode(caller, command, QUOTA_BYTES);
         }
 
         @Override
