@@ -227,10 +227,26 @@ final class HealingPhase<R> {
      * leader repairs it.
      */
     private boolean canVote(SimHost<R> host) {
-        return !world.oracle().isSuspect(host.id)
-                && world.find(LostWriteReadmissions.class)
-                        .filter(losses -> losses.isPending(host))
-                        .isEmpty();
+        return !world.oracle().isSuspect(host.id) && !hasLostWrites(host);
+    }
+
+    private boolean hasLostWrites(SimHost<R> host) {
+        return world.find(LostWriteReadmissions.class)
+                .filter(losses -> losses.isPending(host))
+                .isPresent();
+    }
+
+    /**
+     * A replica that has lost writes cannot prove that a peer's damaged entry is uncommitted, and
+     * its re-admission needs a majority that can commit.
+     */
+    private boolean isReadmissionBlocked() {
+        return world.hosts().stream().anyMatch(this::hasLostWrites)
+                && world.find(LogDamageInjector.class)
+                        .filter(damage ->
+                                !isMajorityUp(host ->
+                                        canVote(host) && !damage.hasUncommittedDamage(host)))
+                        .isPresent();
     }
 
     private boolean isMajorityUp(Predicate<SimHost<R>> condition) {
@@ -296,7 +312,7 @@ final class HealingPhase<R> {
      * power cut leaves in the last batch is corruption too.
      */
     private boolean isExcused() {
-        if (world.hosts().stream().anyMatch(this::isLostSoleVoter)) {
+        if (world.hosts().stream().anyMatch(this::isLostSoleVoter) || isReadmissionBlocked()) {
             return true;
         }
         return !isMajorityUp(this::canVote)

@@ -55,6 +55,14 @@ public final class LogDamageInjector<R> implements Extension {
         return scrubPolicy.interval().toNanos();
     }
 
+    /** Whether the host has unrepaired damage, and had some beyond the committed log. */
+    boolean hasUncommittedDamage(SimHost<?> host) {
+        Member<?> member = host.member();
+        return member != null
+                && member.metrics().damagedEntries() > 0
+                && damaged.get(host.number).higher(world.oracle().committed()) != null;
+    }
+
     /** Any host may hold the only intact copy of an entry. */
     @Override
     public boolean needsAllHosts() {
