@@ -77,8 +77,11 @@ final class SeedRunnerTest {
                     Sampling.every(
                             4,
                             SavedSeed.parse(text.lines().toList(), Profile.SHIPPED).reversed())) {
-                String selection = next.family().word() + " profile=" + next.profile().word();
-                assertThat(SeedRunner.run(selection, next.seed(), 1)).isNull();
+                var selection = new SeedSelection(next.family(), null, next.profile(), null);
+                var scene = Draw.scene(next.family(), next.seed(), SeedRunner.FAULT_PHASE_NANOS);
+                for (RunPlan plan : selection.plansInSeries(next.seed())) {
+                    assertThat(plan.world(scene).run().violation()).as("%s", next).isNull();
+                }
                 tried++;
             }
         }
