@@ -339,7 +339,7 @@ final class RecoveryWriter {
             }
         }
         if (reused == null) {
-            WalSegmentPreallocator.deletePartialSpare(disk);
+            deleteTemporarySegments();
             needed.create(disk, RecoveryTailWriter.TMP_FILE, found.storageId());
             return needed;
         }
@@ -347,6 +347,19 @@ final class RecoveryWriter {
         // A crash must not bring the old name back while the records are half written.
         disk.forceDirectory();
         return reused;
+    }
+
+    /**
+     * Either may be a renamed segment whose old name a failed fsync has left durable. A new segment
+     * must not reuse that file, or it would appear under both names after a power cut.
+     */
+    private void deleteTemporarySegments() throws IOException {
+        for (String file : disk.list()) {
+            if (file.equals(WalSegmentPreallocator.TMP_FILE)
+                    || file.equals(RecoveryTailWriter.TMP_FILE)) {
+                disk.delete(file);
+            }
+        }
     }
 
     /** Whether {@code blank} comes after the last segment with records. */

@@ -1,0 +1,69 @@
+package io.jangada.simtools.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.jangada.node.storage.Opening;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.disk.SimDisk;
+import io.jangada.sim.wal.WalHarness;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.EnumSet;
+import java.util.Random;
+import java.util.Set;
+
+/** A start renames segments, and a failed fsync may leave their old names durable (R15). */
+final class FailedRestartsTest {
+    private static final int SEEDS = 2000;
+    private static final int RESTARTS_MAX = 6;
+    private static final Set<SimDisk.Kind> FAILING =
+            EnumSet.of(SimDisk.Kind.FORCE_DIRECTORY, SimDisk.Kind.RENAME);
+
+    private double failureRate;
+    private int refusals;
+
+    @Test
+    void survivesAPowerCutAfterRestartsOnAFullDisk() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Choice choice = new Random(seed)::nextLong;
+            SimDisk disk =
+                    new SimDisk((kind, _) -> fault(kind, choice), SimDisk.Later.AT_ONCE, choice);
+            WalHarness first = WalHarness.create(disk, false).drain().append(1, 1, 3, 10).drain();
+            disk.killed();
+            restartOnFullDisk(disk, 1 + choice.below(RESTARTS_MAX));
+
+            assertThat(WalHarness.open(disk, false))
+                    .as("seed %d, with room", seed)
+                    .isInstanceOf(Opening.Recovered.class);
+            disk.powerCut(choice, false);
+            Opening opening = WalHarness.open(disk, false);
+
+            assertThat(opening)
+                    .as("seed %d, after the power cut: %s", seed, opening)
+                    .isInstanceOfSatisfying(
+                            Opening.Recovered.class,
+                            recovered ->
+                                    assertThat(recovered.log().last())
+                                            .isEqualTo(first.model.log().size()));
+        }
+        assertThat(refusals).isGreaterThan(SEEDS);
+    }
+
+    private void restartOnFullDisk(SimDisk disk, int times) {
+        failureRate = 0.3;
+        for (int i = 0; i < times; i++) {
+            if (WalHarness.open(disk, false) instanceof Opening.Refused) {
+                refusals++;
+            }
+            disk.killed();
+        }
+        failureRate = 0;
+    }
+
+    private SimDisk.Fault fault(SimDisk.Kind kind, Choice choice) {
+        return FAILING.contains(kind) && choice.happens(failureRate)
+                ? SimDisk.Fault.NO_SPACE
+                : SimDisk.Fault.NONE;
+    }
+}
