@@ -245,7 +245,7 @@ final class HealingPhase<R> {
                 && world.find(LogDamageInjector.class)
                         .filter(damage ->
                                 !isMajorityUp(host ->
-                                        canVote(host) && !damage.hasUncommittedDamage(host)))
+                                        canVote(host) && !damage.hasUncommittedDamage(host.id)))
                         .isPresent();
     }
 

@@ -2,6 +2,7 @@ package io.jangada.sim.internal.cluster;
 
 import io.jangada.node.Member;
 import io.jangada.node.storage.ScrubPolicy;
+import io.jangada.raft.ServerId;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.disk.StoredRecord;
 
@@ -56,8 +57,9 @@ public final class LogDamageInjector<R> implements Extension {
     }
 
     /** Whether the host has unrepaired damage, and had some beyond the committed log. */
-    boolean hasUncommittedDamage(SimHost<?> host) {
-        Member<?> member = host.member();
+    boolean hasUncommittedDamage(ServerId id) {
+        SimHost<R> host = world.host(id);
+        Member<R> member = host.member();
         return member != null
                 && member.metrics().damagedEntries() > 0
                 && damaged.get(host.number).higher(world.oracle().committed()) != null;
