@@ -25,6 +25,7 @@ module io.jangada.node {
     exports io.jangada.node.internal.sharedlog to
             io.jangada.embedded;
     exports io.jangada.node.internal.codec to
+            io.jangada.embedded,
             io.jangada.transport;
     exports io.jangada.node.internal.log to
             io.jangada.embedded,

@@ -121,13 +121,19 @@ public final class OfflineTools {
      * Returns the command at {@code index} of a stopped member's log, as {@link StateMachine#apply}
      * receives it. Use it to find out which command made the state machine throw.
      *
+     * @param directory that of a member, or {@code groups/ID} in that of a stopped {@link
+     *     RaftHost}. A running host has {@link RaftHost#readCommand}
      * @throws IOException if a member is running on the directory, or its log has no command there
      */
     public static Bytes readCommand(Path directory, long index) throws IOException {
-        return BlockingCall.run(
-                "reading the command",
-                BlockingCall.DEFAULT_TIMEOUT,
-                call -> new LibraryVerifier(directory, null, call).readCommand(index));
+        try (LibraryDirectory files =
+                StoppedReplicaDirectory.openIfHosted(
+                        Arguments.requireNonNull("directory", directory))) {
+            return BlockingCall.run(
+                    "reading the command",
+                    BlockingCall.DEFAULT_TIMEOUT,
+                    call -> new LibraryVerifier(files, null, call).readCommand(index));
+        }
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.jangada.embedded;
 
+import io.jangada.embedded.internal.HostSummary;
 import io.jangada.embedded.internal.backup.BackupSummary;
 import io.jangada.embedded.internal.backup.NodeBackupHeader;
 import io.jangada.embedded.internal.member.FacadeAccess;
@@ -48,6 +49,11 @@ final class PackageAccess extends FacadeAccess {
     @Override
     public GroupReplica newGroupReplica(long group, long memberId, Path directory) {
         return new GroupReplica(group, memberId, directory);
+    }
+
+    @Override
+    public HostStatus newHostStatus(HostSummary summary) {
+        return new HostStatus(summary);
     }
 
     @Override

@@ -1,23 +1,29 @@
 package io.jangada.embedded;
 
 import io.jangada.embedded.internal.Arguments;
+import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.admin.QuorumRecovery;
 import io.jangada.embedded.internal.admin.RestoreSettings;
 import io.jangada.embedded.internal.group.GroupCoordinator;
+import io.jangada.embedded.internal.group.GroupDeletion;
+import io.jangada.embedded.internal.group.HostEvacuation;
 import io.jangada.embedded.internal.group.HostRuntime;
 import io.jangada.embedded.internal.group.HostSettings;
 import io.jangada.embedded.internal.group.HostedReplicas;
 import io.jangada.embedded.internal.group.ReplicaMove;
 import io.jangada.embedded.internal.group.TaskWindow;
+import io.jangada.raft.Bytes;
 import io.jangada.transport.Addresses;
 
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -50,6 +56,8 @@ public final class RaftHost<R> implements AutoCloseable {
     final HostRuntime<R> runtime;
     private final HostedReplicas<R> replicas;
     private final GroupCoordinator coordinator;
+    private final GroupDeletion deletion;
+    private final HostEvacuation evacuation;
     private final TaskWindow operations;
 
     RaftHost(HostSettings settings, HostRuntime<R> runtime) {
@@ -57,6 +65,8 @@ public final class RaftHost<R> implements AutoCloseable {
         this.runtime = runtime;
         this.replicas = runtime.replicas;
         this.coordinator = new GroupCoordinator(settings, runtime.calls);
+        this.deletion = new GroupDeletion(runtime.calls, replicas);
+        this.evacuation = new HostEvacuation(coordinator, runtime.callbacks);
         this.operations = new TaskWindow(OPERATIONS_MAX, runtime.callbacks);
     }
 
@@ -82,18 +92,34 @@ public final class RaftHost<R> implements AutoCloseable {
 
     /**
      * Deletes a group <b>and its data</b> on all of its hosts, of which this must be or have been
-     * one. If a host does not respond, the others still delete their replicas, and the call fails.
-     * Only {@link #restoreGroup} can use the id again. A host whose catalog entry is damaged knows
-     * no other, and deletes only its own replica.
+     * one. Only {@link #restoreGroup} can use the id again. If a host does not respond, the call
+     * fails, and the others still delete their replicas; without a majority, only this host does.
+     *
+     * <p>It fails with {@link FailureReason#INVALID}, and changes nothing, if this host's replica
+     * is or was <em>stale</em>: the group went on without it while the host was absent. A host
+     * whose catalog entry is damaged knows no other, and deletes only its own replica.
      */
     public CompletableFuture<Void> deleteGroup(long group) {
-        return coordinate(group, () -> coordinator.delete(group));
+        return coordinate(group, () -> deletion.deleteGroup(group));
+    }
+
+    /**
+     * Deletes this host's replica <b>and its data</b>, and changes nothing on other hosts. It is
+     * for a stale replica whose group cannot confirm the removal, or a damaged one. If its peers
+     * are merely down, this may destroy the last copy of acknowledged commands.
+     *
+     * <p>It fails with {@link FailureReason#INVALID} if the replica has a leader, or if a majority
+     * of its group responds and lists it.
+     */
+    public CompletableFuture<Void> removeReplica(long group) {
+        return coordinate(group, () -> deletion.removeReplica(group));
     }
 
     /**
      * Moves a replica: {@linkplain #addReplica adds one} on {@code to}, and then removes and
      * deletes the one on {@code from}. That host may be dead, and deletes its replica when it
-     * returns.
+     * returns. It fails with {@link FailureReason#INVALID} if the state machine on {@code to}
+     * cannot read what the group may hold.
      */
     public CompletableFuture<Void> moveReplica(long group, String from, String to) {
         String source = settings.toUrl("from", from);
@@ -116,6 +142,37 @@ public final class RaftHost<R> implements AutoCloseable {
         return coordinate(group, () -> coordinator.move(group, "", target));
     }
 
+    /**
+     * {@linkplain #moveReplica Moves} every replica off {@code host}, which may be this one or
+     * dead. Each goes to one of {@code targets} that has no replica of its group, and they are
+     * spread evenly. The groups are those that this host, the named ones or their peers know.
+     *
+     * <p>It fails at once unless all targets respond. A group that fails stops no other, and fails
+     * the call at its end.
+     *
+     * @param targets 1 to 64 addresses
+     */
+    public CompletableFuture<Void> evacuate(
+            String host, List<String> targets, GroupProgress progress) {
+        String source = settings.toUrl("host", host);
+        List<String> urls = settings.toUrls("targets", targets);
+        RaftNodeBuilder.check(
+                !urls.contains(source), "targets must not include the evacuated host, " + host);
+        Arguments.requireNonNull("progress", progress);
+        return runtime.gate.submit(() -> evacuation.evacuate(source, urls, progress));
+    }
+
+    /**
+     * Gives {@code host} a working replica of every group that lists it, as {@link #addReplica}
+     * does: after it has lost its disk, for example. Its running replicas stay, and its failed ones
+     * are <b>deleted</b> and replaced. It finds groups and fails as {@link #evacuate} does.
+     */
+    public CompletableFuture<Void> refill(String host, GroupProgress progress) {
+        String target = settings.toUrl("host", host);
+        Arguments.requireNonNull("progress", progress);
+        return runtime.gate.submit(() -> evacuation.refill(target, progress));
+    }
+
     private CompletableFuture<Void> coordinate(long group, Supplier<CompletableFuture<Void>> work) {
         requireGroupId(group);
         return runtime.gate.submit(() -> operations.run(work));
@@ -126,12 +183,22 @@ public final class RaftHost<R> implements AutoCloseable {
     }
 
     /**
-     * Hands over the leadership of every group that has another voter. Until it restarts, this host
-     * leads only while no other voter can, and no replica can move to it. Its replicas keep voting
-     * and serving requests.
+     * Hands over the leadership of every group that has another voter. Until {@link #endDrain} or a
+     * restart, this host leads only while no other voter can, and no replica can move to it. Its
+     * replicas keep voting and serving requests.
      */
     public CompletableFuture<Void> drain() {
         return runtime.gate.submit(runtime::drain);
+    }
+
+    /** Ends a {@link #drain}, if there is one. Leaderships then return by themselves. */
+    public void endDrain() {
+        runtime.endDrain();
+    }
+
+    /** Returns this host's view of its groups. It sends no message, and looks at every replica. */
+    public HostStatus status() {
+        return runtime.status();
     }
 
     /**
@@ -155,7 +222,10 @@ public final class RaftHost<R> implements AutoCloseable {
         return Collections.unmodifiableSortedSet(replicas.groups());
     }
 
-    /** Returns the reason for each replica that could not be opened or has stopped, by group id. */
+    /**
+     * Returns the reason for each replica that could not be opened, has stopped or may be stale, by
+     * group id.
+     */
     public SortedMap<Long, String> failedGroups() {
         return Collections.unmodifiableSortedMap(replicas.failedGroups());
     }
@@ -187,6 +257,53 @@ public final class RaftHost<R> implements AutoCloseable {
         Arguments.requireNonNull("backup", backup);
         RestoreSettings restore = Arguments.requireNonNull("options", options).settings();
         return runLocally(group, () -> runtime.tools.restore(group, founders, backup, restore));
+    }
+
+    /**
+     * Writes a {@linkplain RaftNode#backup(Path) backup} of each group on this host into {@code
+     * directory}, with the addresses of its hosts. It replaces earlier files of the same groups, so
+     * several hosts can fill one directory. The groups are not saved at one moment. A group that
+     * fails stops no other, and fails the call at its end.
+     */
+    public CompletableFuture<Void> backup(Path directory, GroupProgress progress) {
+        Arguments.requireNonNull("directory", directory);
+        Arguments.requireNonNull("progress", progress);
+        return runtime.gate.submit(() -> runtime.backups.backup(directory, progress));
+    }
+
+    /**
+     * {@linkplain #restoreGroup Restores} each group of a {@link #backup} that belongs on this
+     * host, unless it was restored from the same file before. Make the same call on every host,
+     * with copies of the same directory.
+     *
+     * @param addresses the new {@code host:port} for each old one that changes
+     * @param options their source is the name of the hosts' {@linkplain RaftHostBuilder#cluster
+     *     cluster}
+     */
+    public CompletableFuture<Void> restore(
+            Path directory,
+            Map<String, String> addresses,
+            RestoreOptions options,
+            GroupProgress progress) {
+        Arguments.requireNonNull("directory", directory);
+        Map<String, String> changes = new TreeMap<>();
+        Arguments.requireNonNull("addresses", addresses)
+                .forEach((old, next) ->
+                        changes.put(
+                                PeerUrls.requirePeerAddress("each old address", old),
+                                PeerUrls.requirePeerAddress("each new address", next)));
+        RestoreSettings restore = Arguments.requireNonNull("options", options).settings();
+        Arguments.requireNonNull("progress", progress);
+        return runtime.gate.submit(
+                () -> runtime.backups.restore(directory, changes, restore, progress));
+    }
+
+    /**
+     * Does what {@link OfflineTools#readCommand} does, for this host's replica, which is closed
+     * meanwhile.
+     */
+    public CompletableFuture<Bytes> readCommand(long group, long index) {
+        return runLocally(group, () -> runtime.tools.readCommand(group, index));
     }
 
     /**

@@ -4,11 +4,14 @@ import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.ClientPortSettings;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.TlsSource;
-import io.jangada.embedded.internal.admin.RemoteAccess;
+import io.jangada.embedded.internal.admin.AdminSettings;
 import io.jangada.embedded.internal.client.GroupLookup;
 import io.jangada.embedded.internal.group.GroupLimits;
+import io.jangada.embedded.internal.group.HostAccess;
+import io.jangada.embedded.internal.group.HostPlatform;
 import io.jangada.embedded.internal.group.HostRuntime;
 import io.jangada.embedded.internal.group.HostSettings;
+import io.jangada.embedded.internal.group.SystemPlatform;
 import io.jangada.transport.PeerTls;
 
 import org.jspecify.annotations.Nullable;
@@ -16,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
@@ -32,6 +34,17 @@ public final class RaftHostBuilder<R> {
     /** Leaves room for a dot and a group id in the 64 characters of a group's name. */
     private static final int NAME_CHARS_MAX = 44;
 
+    static {
+        HostAccess.install(
+                new HostAccess() {
+                    @Override
+                    protected <T> RaftHost<T> startOn(
+                            RaftHostBuilder<T> builder, HostPlatform platform) throws IOException {
+                        return builder.start(platform);
+                    }
+                });
+    }
+
     private final ReplicaFactory<R> factory;
     private @Nullable String cluster;
     private @Nullable Path directory;
@@ -40,7 +53,7 @@ public final class RaftHostBuilder<R> {
     private @Nullable TlsSource tls;
     private boolean plaintext;
     private @Nullable ClientPortSettings clientPort;
-    private Set<String> administrators = Set.of();
+    private AdminSettings administration = AdminSettings.DEFAULT;
     private @Nullable Executor executor;
     private Duration electionTimeout = RaftNodeBuilder.DEFAULT_ELECTION_TIMEOUT;
     private long budgetBytes = 256L << 20;
@@ -122,7 +135,16 @@ public final class RaftHostBuilder<R> {
      * groups.
      */
     public RaftHostBuilder<R> administrators(String... commonNames) {
-        this.administrators = RemoteAccess.requireAdministrators(commonNames);
+        this.administration = administration.withAdministrators(commonNames);
+        return this;
+    }
+
+    /**
+     * Refuses every command of {@code jangada raft}, whoever sends it. The Java API and the
+     * requests of other hosts are not affected.
+     */
+    public RaftHostBuilder<R> disableAdministration() {
+        this.administration = administration.disabled();
         return this;
     }
 
@@ -162,8 +184,12 @@ public final class RaftHostBuilder<R> {
      *     is held then
      */
     public RaftHost<R> start() throws IOException {
+        return start(new SystemPlatform());
+    }
+
+    RaftHost<R> start(HostPlatform platform) throws IOException {
         HostSettings settings = settings();
-        HostRuntime<R> runtime = HostRuntime.start(settings, factory);
+        HostRuntime<R> runtime = HostRuntime.start(settings, factory, platform);
         RaftHost<R> host = new RaftHost<>(settings, runtime);
         runtime.remote.serve(new GroupLookup.OfHost(host, runtime.replicas::changes));
         return host;
@@ -195,6 +221,6 @@ public final class RaftHostBuilder<R> {
                 new GroupLimits(groupBytes),
                 executor,
                 clientPort,
-                administrators);
+                administration);
     }
 }

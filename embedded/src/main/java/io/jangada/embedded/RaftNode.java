@@ -432,6 +432,16 @@ public final class RaftNode<R> implements AutoCloseable {
         return member.backups().writeTo(out, /* linearizable= */ false);
     }
 
+    /**
+     * Returns the state machine, for use inside the query of a {@link #read(Supplier) read}. Each
+     * start has a machine of its own, so ask the object on which you call the read.
+     *
+     * @throws ClassCastException if the machine is no {@code type}
+     */
+    public <M> M stateMachine(Class<M> type) {
+        return Arguments.requireNonNull("type", type).cast(member.machine());
+    }
+
     /** Returns this member's id. */
     public long id() {
         return member.self().value();

@@ -4,6 +4,7 @@ import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.ClientPortSettings;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.TlsSource;
+import io.jangada.embedded.internal.admin.AdminSettings;
 import io.jangada.embedded.internal.admin.LibraryRestore;
 import io.jangada.embedded.internal.admin.RemoteAccess;
 import io.jangada.embedded.internal.client.GroupLookup;
@@ -40,7 +41,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -81,7 +81,7 @@ public final class RaftNodeBuilder<R> {
     private @Nullable TlsSource tls;
     private boolean plaintext;
     private @Nullable ClientPortSettings clientPort;
-    private Set<String> administrators = Set.of();
+    private AdminSettings administration = AdminSettings.DEFAULT;
     private final Map<String, ClientRequests.QueryHandler<?, ?>> queries = new TreeMap<>();
     private @Nullable Executor executor;
     private @Nullable Duration electionTimeout;
@@ -272,7 +272,16 @@ public final class RaftNodeBuilder<R> {
      * jangada raft} against this member. A certificate that names this member's host always may.
      */
     public RaftNodeBuilder<R> administrators(String... commonNames) {
-        this.administrators = RemoteAccess.requireAdministrators(commonNames);
+        this.administration = administration.withAdministrators(commonNames);
+        return this;
+    }
+
+    /**
+     * Refuses every command of {@code jangada raft}, whoever sends it. The Java API and the
+     * requests of other members are not affected.
+     */
+    public RaftNodeBuilder<R> disableAdministration() {
+        this.administration = administration.disabled();
         return this;
     }
 
@@ -453,7 +462,7 @@ public final class RaftNodeBuilder<R> {
                         settings.urls(),
                         settings.tls(),
                         clientPort,
-                        administrators);
+                        administration);
         try {
             RaftNode<R> node =
                     start(
@@ -570,7 +579,8 @@ public final class RaftNodeBuilder<R> {
             refuseInHost("tls", tls != null);
             refuseInHost("plaintext", plaintext);
             refuseInHost("serveClients", clientPort != null);
-            refuseInHost("administrators", !administrators.isEmpty());
+            refuseInHost("administrators", !administration.administrators().isEmpty());
+            refuseInHost("disableAdministration", !administration.enabled());
             refuseInHost("executor", executor != null);
             refuseInHost("electionTimeout", electionTimeout != null);
             refuseInHost("heartbeatInterval", heartbeatInterval != null);

@@ -18,10 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.ObjLongConsumer;
@@ -48,7 +44,6 @@ import java.util.function.Supplier;
 public final class RaftTestCluster<M extends StateMachine<R>, R> implements AutoCloseable {
     private static final int SIZE_MAX = 9;
     private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(1);
-    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private record RunningMember<M, R>(M machine, RaftNode<R> node) {}
 
@@ -117,6 +112,34 @@ public final class RaftTestCluster<M extends StateMachine<R>, R> implements Auto
         }
     }
 
+    /**
+     * Starts {@link RaftHost}s without groups.
+     *
+     * @param directory gets the subdirectories {@code host-1} and so on, which must not exist. The
+     *     caller deletes them
+     * @param size from 1 to 9
+     */
+    public static <R> RaftTestHosts<R> startHosts(
+            Path directory, int size, ReplicaFactory<R> factory) throws IOException {
+        Arguments.requireNonNull("factory", factory);
+        return startHostsWith(directory, size, id -> RaftHost.builder(factory));
+    }
+
+    /**
+     * Like {@link #startHosts(Path, int, ReplicaFactory)}, with a new builder for each start of the
+     * host with that id. The cluster name becomes {@code test}, and the directory and the address
+     * are set too.
+     */
+    public static <R> RaftTestHosts<R> startHostsWith(
+            Path directory, int size, LongFunction<RaftHostBuilder<R>> builders)
+            throws IOException {
+        Arguments.requireRange("size", size, 1, SIZE_MAX);
+        return RaftTestHosts.start(
+                Arguments.requireNonNull("directory", directory),
+                size,
+                Arguments.requireNonNull("builders", builders));
+    }
+
     private void found(int size) throws IOException {
         for (long id = 1; id <= size; id++) {
             if (Files.exists(directoryOf(id))) {
@@ -171,27 +194,10 @@ public final class RaftTestCluster<M extends StateMachine<R>, R> implements Auto
     public RaftNode<R> awaitLeader(Duration timeout) {
         Arguments.requireDuration("timeout", timeout);
         requireOpen();
-        CompletableFuture<RaftNode<R>> leader = new CompletableFuture<>();
-        Map<Long, CompletableFuture<?>> confirming = new HashMap<>();
-        await(
-                "a leader",
+        return TestWaits.awaitLeader(
                 timeout,
-                () -> {
-                    confirming.values().removeIf(CompletableFuture::isDone);
-                    for (RaftStatus status : statuses()) {
-                        if (status.isLeader()
-                                && status.isReady()
-                                && !confirming.containsKey(status.id())) {
-                            confirming.put(status.id(), confirm(node(status.id()), leader));
-                        }
-                    }
-                    return leader.isDone();
-                });
-        return leader.join();
-    }
-
-    private CompletableFuture<?> confirm(RaftNode<R> node, CompletableFuture<RaftNode<R>> leader) {
-        return node.node().confirmLeadership().thenApply(leads -> leads && leader.complete(node));
+                () -> running.values().stream().map(RunningMember::node).toList(),
+                this::describe);
     }
 
     /**
@@ -267,16 +273,9 @@ public final class RaftTestCluster<M extends StateMachine<R>, R> implements Auto
      * @param ids at least one member, but not all
      */
     public void partition(long... ids) {
-        Set<Long> side = new TreeSet<>();
-        for (long id : ids) {
-            side.add(requireMember(id));
-        }
-        if (side.isEmpty() || side.size() == addresses.size()) {
-            throw new IllegalArgumentException(
-                    "a partition needs some but not all of the members %s, was %s"
-                            .formatted(addresses.keySet(), side));
-        }
-        List<PeerConnection> cut = network.separate(side);
+        requireOpen();
+        List<PeerConnection> cut =
+                network.separate(LoopbackNetwork.requireSide(ids, addresses.size()));
         await(
                 "the connections to close",
                 WAIT_TIMEOUT,
@@ -332,22 +331,10 @@ public final class RaftTestCluster<M extends StateMachine<R>, R> implements Auto
     }
 
     private void await(String what, Duration timeout, BooleanSupplier condition) {
-        long startNanos = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            boolean interrupted = Thread.currentThread().isInterrupted();
-            if (interrupted || System.nanoTime() - startNanos > timeout.toNanos()) {
-                throw new IllegalStateException(
-                        "%s waiting for %s; %d of %d members run: %s"
-                                .formatted(
-                                        interrupted
-                                                ? "interrupted while"
-                                                : "timed out after " + timeout.toMillis() + " ms",
-                                        what,
-                                        running.size(),
-                                        addresses.size(),
-                                        statuses()));
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
+        TestWaits.await(what, timeout, condition, this::describe);
+    }
+
+    private String describe() {
+        return "%d of %d members run: %s".formatted(running.size(), addresses.size(), statuses());
     }
 }

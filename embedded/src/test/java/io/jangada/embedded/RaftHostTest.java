@@ -89,6 +89,7 @@ class RaftHostTest extends HostTestBase {
         stop(a);
         assertThat(openMachines).hasValue(0);
         LibraryDirectory.deleteTree(directory(a).resolve("groups/2"));
+        Files.delete(directory(a).resolve("groups/3/member/boots"));
         Files.delete(directory(a).resolve("catalog/3-3"));
         factory =
                 replica ->

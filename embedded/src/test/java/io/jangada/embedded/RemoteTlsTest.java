@@ -94,6 +94,17 @@ final class RemoteTlsTest extends ClusterTestBase {
     }
 
     @Test
+    void administrationCanBeSwitchedOffAndLogsTheRefusedCaller() throws IOException {
+        cluster.start(member().administrators("ops").disableAdministration());
+
+        try (CapturedWarnings warnings = new CapturedWarnings()) {
+            assertThatThrownBy(() -> statusAs("ops"))
+                    .hasMessageContaining("switched administration off");
+            warnings.await("refused an administrative call of \"ops\" at 127.0.0.1:");
+        }
+    }
+
+    @Test
     void clientsAndAdministratorsCannotActAsEachOther() throws IOException {
         String address = cluster.address(101);
         cluster.start(

@@ -16,13 +16,9 @@ final class CommandValidator {
     CommandValidator(@Nullable RaftCodec<?> codec, Member<?> member) {
         Config config = member.context.config();
         boolean sessions = member.context.applier().entries().sessions().hasCodec();
-        CodecSupport own =
-                codec == null
-                        ? new CodecSupport("", 1, sessions)
-                        : new CodecSupport(codec.name(), codec.version(), sessions);
         this.codec = codec;
         this.commandBytesMax = config.commandBytesMax();
-        this.peers = new PeerCodecs(config.self(), own, member::members);
+        this.peers = new PeerCodecs(config.self(), supportOf(codec, sessions), member::members);
         member.context.inbox().publishCodecs(peers);
     }
 
@@ -36,5 +32,16 @@ final class CommandValidator {
         return codec == null
                 || command.size() > commandBytesMax
                 || peers.admit(codec.versionOf(command));
+    }
+
+    PeerCodecs peers() {
+        return peers;
+    }
+
+    /** {@code codec} is null unless the state machine is typed. */
+    static CodecSupport supportOf(@Nullable RaftCodec<?> codec, boolean sessions) {
+        return codec == null
+                ? new CodecSupport("", 1, sessions)
+                : new CodecSupport(codec.name(), codec.version(), sessions);
     }
 }

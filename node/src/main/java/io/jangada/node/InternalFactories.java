@@ -1,6 +1,8 @@
 package io.jangada.node;
 
 import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.codec.CodecSupport;
+import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.node.internal.thread.PartScheduler;
@@ -41,6 +43,18 @@ final class InternalFactories extends NodeAccess {
     @Override
     public Status publishedStatus(Node<?> node) {
         return node.publishedStatus();
+    }
+
+    @Override
+    public CodecSupport codecSupportOf(StateMachine<?> machine) {
+        return CommandValidator.supportOf(
+                machine instanceof TypedStateMachine<?, ?> typed ? typed.commandCodec() : null,
+                machine.resultCodec() != null);
+    }
+
+    @Override
+    public PeerCodecs codecsOf(Node<?> node) {
+        return node.codecs();
     }
 
     @Override

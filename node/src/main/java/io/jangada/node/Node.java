@@ -1,5 +1,6 @@
 package io.jangada.node;
 
+import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.log.AsyncLogger;
 import io.jangada.node.internal.log.MemberNames;
 import io.jangada.node.internal.log.RaftEventLogger;
@@ -149,7 +150,7 @@ public final class Node<R> implements AutoCloseable {
                         machine,
                         transport,
                         scheduler,
-                        Chance.system(),
+                        scheduler.newChance(),
                         stop,
                         new Member.Wakes(driver, apply, snapshot, wakeDisk),
                         new Member.Instruments(Probes.NONE, events),
@@ -222,6 +223,10 @@ public final class Node<R> implements AutoCloseable {
 
     Status publishedStatus() {
         return member.driver.published().status();
+    }
+
+    PeerCodecs codecs() {
+        return commands.peers();
     }
 
     boolean isStalledWithCluster() {

@@ -24,7 +24,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.LongStream;
 
 /** The ports of a {@link RaftTestCluster}, and the connections that it can cut. Thread-safe. */
 public final class LoopbackNetwork implements Closeable {
@@ -59,7 +61,34 @@ public final class LoopbackNetwork implements Closeable {
     }
 
     public TransportSockets newSockets(long member) {
-        return new MemberSockets(member, new ShadedPeerSockets());
+        return wrap(member, new ShadedPeerSockets());
+    }
+
+    /** Returns the same sockets, with connections that this network can cut. */
+    public TransportSockets wrap(long member, TransportSockets sockets) {
+        return new MemberSockets(member, sockets);
+    }
+
+    public synchronized boolean isCut(long from, Address to) {
+        return separated.contains(from) != separated.contains(memberAt(to));
+    }
+
+    private long memberAt(Address address) {
+        return memberByPort.getOrDefault(address.socket().getPort(), 0L);
+    }
+
+    /** Returns one side of a partition of the members 1 to {@code size}. */
+    public static Set<Long> requireSide(long[] ids, int size) {
+        Set<Long> side = new TreeSet<>();
+        for (long id : ids) {
+            side.add(Arguments.requireRange("id", id, 1, size));
+        }
+        if (side.isEmpty() || side.size() == size) {
+            throw new IllegalArgumentException(
+                    "a partition needs some but not all of the members %s, was %s"
+                            .formatted(LongStream.rangeClosed(1, size).boxed().toList(), side));
+        }
+        return side;
     }
 
     /** Separates {@code members} from the others, and returns the connections that are ending. */
@@ -88,8 +117,7 @@ public final class LoopbackNetwork implements Closeable {
 
     private synchronized PeerConnection register(long from, Address to, PeerConnection socket) {
         connections.removeIf(each -> isClosed(each.socket()));
-        var connection =
-                new Connection(from, memberByPort.getOrDefault(to.socket().getPort(), 0L), socket);
+        var connection = new Connection(from, memberAt(to), socket);
         connections.add(connection);
         if (isCut(connection)) {
             socket.close();
@@ -139,6 +167,26 @@ public final class LoopbackNetwork implements Closeable {
         @Override
         public ScheduledExecutorService nextEventLoop() {
             return sockets.nextEventLoop();
+        }
+
+        @Override
+        public ScheduledExecutorService snapshotLoop() {
+            return sockets.snapshotLoop();
+        }
+
+        @Override
+        public boolean isShared() {
+            return sockets.isShared();
+        }
+
+        @Override
+        public boolean detectsSilentPeers() {
+            return sockets.detectsSilentPeers();
+        }
+
+        @Override
+        public String logPrefix() {
+            return sockets.logPrefix();
         }
 
         @Override

@@ -3,6 +3,8 @@ package io.jangada.embedded.internal;
 import io.jangada.embedded.RaftNodeBuilder;
 import io.jangada.transport.Address;
 
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -46,6 +48,10 @@ public record PeerUrls(boolean tls, boolean plaintextAllowed) {
 
     public static String toAddress(String url) {
         return url.substring(url.indexOf("://") + "://".length());
+    }
+
+    public static List<String> toAddresses(Collection<String> urls) {
+        return urls.stream().map(PeerUrls::toAddress).toList();
     }
 
     /** Returns the URL of a valid address, unless it would be reached in plaintext by accident. */

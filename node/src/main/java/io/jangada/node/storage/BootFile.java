@@ -5,12 +5,14 @@ import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.DualCopyWriter;
 import io.jangada.node.internal.disk.MetadataBlock;
+import io.jangada.node.internal.disk.SparseDisk;
 import io.jangada.node.internal.disk.StorageId;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * The file {@code boots}: two copies of one metadata block, rewritten in place so that a member can
@@ -87,6 +89,16 @@ public final class BootFile {
         }
     }
 
+    /** Rewrites a file whose copies are both corrupt, in place. Blocks until they are durable. */
+    public static void replace(Disk disk, Identity identity, ByteBuffer body) throws IOException {
+        StorageId storageId = new StorageId(identity.clusterId(), identity.incarnation(), 0);
+        DualCopyFile.rewrite(
+                disk,
+                FILE,
+                0,
+                new MetadataBlock(MetadataBlock.Kind.BOOTS, 1, 0, storageId, 1, body));
+    }
+
     /** The contents at the time of {@link #open}; null if there were none. */
     public @Nullable ByteBuffer body() {
         return stored == null ? null : stored.body().duplicate();
@@ -99,6 +111,14 @@ public final class BootFile {
         if (sequence == 0) {
             DualCopyFile.create(disk, FILE, contents);
             sequence++;
+        } else if (disk instanceof SparseDisk shared && shared.canWait()) {
+            sequence++; // A failed write may still take effect.
+            shared.writeAndWait(
+                    new Disk.Operation.Write(
+                            FILE,
+                            List.of(
+                                    new Disk.Piece(0, contents.encode(0)),
+                                    new Disk.Piece(MetadataBlock.BYTES, contents.encode(1)))));
         } else {
             // A killed process may have left the best copy, or the file's name, without an fsync.
             if (stored != null && sequence == stored.sequence()) {

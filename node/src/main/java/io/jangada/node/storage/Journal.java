@@ -304,6 +304,18 @@ public final class Journal implements AutoCloseable {
     }
 
     /**
+     * Ends the active segment soon, so that {@link #compact} can delete it. Internal to Jangada.
+     */
+    public void requestSeal() {
+        lanes().appender.requestSeal();
+    }
+
+    /** Whether a {@link #requestSeal} has yet to take effect. Internal to Jangada. */
+    public boolean isSealRequested() {
+        return lanes().appender.isSealRequested();
+    }
+
+    /**
      * Returns the snapshot store in the journal's directory. It must be used by a single thread.
      */
     public Snapshots snapshots() {

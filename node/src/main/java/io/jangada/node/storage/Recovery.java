@@ -9,6 +9,7 @@ import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
+import io.jangada.node.internal.disk.SparseDisk;
 import io.jangada.node.internal.recovery.RecoveryReader;
 import io.jangada.node.internal.recovery.RecoverySource;
 import io.jangada.node.internal.snapshotfile.SnapshotFiles;
@@ -215,12 +216,11 @@ public final class Recovery {
         if (!files.contains(IdentityFile.FILE)) {
             create();
         }
-        for (String file : files) {
-            if (isStorageFile(file)) {
-                disk.force(file);
-            }
+        boolean mayResume =
+                disk instanceof SparseDisk && newCluster == null && files.contains(VoteFile.FILE);
+        if (!mayResume) {
+            syncFiles();
         }
-        disk.forceDirectory();
         RecoveryReader reader = new RecoveryReader(disk, files, findings);
         IdentityFile identity = reader.readIdentity();
         reader.requireIdentity(expected);
@@ -243,8 +243,26 @@ public final class Recovery {
         reader.requireNoRollback();
         RecoverySource source = reader.chooseSource();
         disk.requireLock();
+        if (mayResume) {
+            Opening.Recovered resumed =
+                    new LogResumer(disk, limits, files, reader).tryResume(source, findings);
+            if (resumed != null) {
+                return resumed;
+            }
+            syncFiles();
+        }
         NewCluster forced = forcingNewCluster ? newCluster : null;
         return new RecoveryWriter(disk, limits, reader, source, forced).recover(findings);
+    }
+
+    /** R9: a killed process may have left what is read here in the page cache. */
+    private void syncFiles() throws IOException {
+        for (String file : files) {
+            if (isStorageFile(file)) {
+                disk.force(file);
+            }
+        }
+        disk.forceDirectory();
     }
 
     private MachinePosition openMachine(Supplier<? extends MachinePosition> open) {

@@ -124,7 +124,8 @@ final class RecoveryWriter {
                         found.repairs(),
                         log.damagedEntries(),
                         found.lostSnapshot(),
-                        found.machinePosition());
+                        found.machinePosition(),
+                        null);
         long last = entries.last();
         SuspectEntries suspects =
                 lost

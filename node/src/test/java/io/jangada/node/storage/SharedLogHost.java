@@ -67,8 +67,10 @@ final class SharedLogHost {
                         replicas.keySet(),
                         this::files,
                         () -> now);
-        log.start((name, part, signal, idle) ->
-                parts.put(name, new ScheduledPart(part, signal, idle)));
+        log.startOnOneThread(
+                (name, part, signal, idle) ->
+                        parts.put(name, new ScheduledPart(part, signal, idle)),
+                () -> false);
         return this;
     }
 

@@ -1,13 +1,17 @@
 package io.jangada.embedded.internal.admin;
 
+import io.jangada.embedded.HostStatus;
 import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftException;
+import io.jangada.embedded.RaftHost;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.RaftStatus;
 import io.jangada.embedded.internal.client.GroupLookup;
+import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.remote.AdminRow;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.node.FollowerStatus;
+import io.jangada.raft.Status;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +27,8 @@ final class AdminReports {
 
     static List<AdminRow> groups(GroupLookup groups) {
         List<AdminRow> rows = new ArrayList<>();
+        RaftHost<?> host = groups.host();
+        HostStatus whole = host == null ? null : host.status();
         for (long group : groups.groups()) {
             AdminRow row =
                     new AdminRow().with("group", group == ClientRequest.NO_GROUP ? "" : group);
@@ -31,7 +37,7 @@ final class AdminReports {
                 row.with("member", status.id())
                         .with("leader", leader(status))
                         .with("appliedIndex", status.appliedIndex())
-                        .with("state", state(status));
+                        .with("state", whole == null ? state(status) : state(status, group, whole));
             } catch (RaftException absent) {
                 row.with("member", "")
                         .with("leader", "")
@@ -41,6 +47,55 @@ final class AdminReports {
             rows.add(row);
         }
         return rows;
+    }
+
+    /** The first row has the totals. One follows for each group that needs attention. */
+    static List<AdminRow> hostStatus(RaftHost<?> host) {
+        HostStatus status = host.status();
+        List<AdminRow> rows = new ArrayList<>();
+        rows.add(
+                new AdminRow()
+                        .with("host", host.address())
+                        .with("ready", status.isReady())
+                        .with("healthy", status.isHealthy())
+                        .with("draining", status.isDraining())
+                        .with("groups", status.groupCount())
+                        .with("groupsMax", host.groupsMax())
+                        .with("leaders", status.leaderCount())
+                        .with("failed", status.failedGroups().size())
+                        .with("leaderless", status.leaderlessGroups().size())
+                        .with("degraded", status.degradedGroups().size()));
+        status.failedGroups().forEach((group, why) -> rows.add(problem(group, "failed", why)));
+        status.leaderlessGroups()
+                .forEach((group, why) -> rows.add(problem(group, "leaderless", why)));
+        status.degradedGroups().forEach((group, why) -> rows.add(problem(group, "degraded", why)));
+        return rows;
+    }
+
+    private static AdminRow problem(long group, String state, String reason) {
+        return new AdminRow().with("group", group).with("state", state).with("reason", reason);
+    }
+
+    /** Says what a host's replica holds. */
+    static String describeReplica(RaftHost<?> host, long group) {
+        RaftNode<?> replica = host.findGroup(group).orElse(null);
+        if (replica == null) {
+            String failure = host.failedGroups().get(group);
+            return failure == null
+                    ? "Host %s has no replica of it now.".formatted(host.address())
+                    : "The replica on host %s is not open: %s".formatted(host.address(), failure);
+        }
+        Status log = replica.node().status();
+        return "The replica on host %s has the log up to index %d, is in term %d, and has applied it up to %d. The hosts that it knows are %s. Its state: %s"
+                .formatted(
+                        host.address(),
+                        log.lastLogIndex(),
+                        log.currentTerm(),
+                        log.lastApplied(),
+                        String.join(
+                                ", ",
+                                Memberships.of(replica.node().members()).addresses().values()),
+                        state(replica.status(), group, host.status()));
     }
 
     static AdminRow status(RaftNode<?> node) {
@@ -97,5 +152,19 @@ final class AdminReports {
 
     private static String state(RaftStatus status) {
         return status.isReady() ? "ready" : status.readiness().reason();
+    }
+
+    private static String state(RaftStatus status, long group, HostStatus host) {
+        String failure = host.failedGroups().get(group);
+        if (failure != null) {
+            return failure;
+        }
+        if (!status.isReady()) {
+            return state(status);
+        }
+        String shortage = host.degradedGroups().get(group);
+        return shortage != null
+                ? "degraded: " + shortage
+                : host.leaderlessGroups().getOrDefault(group, "ready");
     }
 }

@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal.admin;
 
-import io.jangada.embedded.DirectoryReport;
 import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftHost;
@@ -21,12 +20,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
@@ -34,13 +31,31 @@ import java.util.function.Function;
 /**
  * Runs the commands of {@code jangada raft} through the public API, each on a thread of its own.
  */
-record AdminService(ServedGroups served, @Nullable PeerTls tls, Set<String> administrators)
+record AdminService(
+        ServedGroups served, @Nullable PeerTls tls, AdminSettings settings, AdminLog log)
         implements AdminCallService.Handler {
-    private static final System.Logger LOG = System.getLogger(RaftNode.class.getName());
+    @Override
+    public void authorize(AdminCallService.Caller caller) throws IOException {
+        try {
+            requireAdministrator(caller.certificate());
+        } catch (IOException | RaftException refusal) {
+            log.onTurnedAway(caller, String.valueOf(refusal.getMessage()), Runnable::run);
+            throw refusal;
+        }
+    }
+
+    @Override
+    public void onOverload(AdminCallService.Caller caller, String reason) {
+        log.onTurnedAway(caller, reason, Thread::startVirtualThread);
+    }
 
     /** The holder of a certificate for this member's host can act as this member anyway. */
-    @Override
-    public void authorize(@Nullable X509Certificate caller) throws IOException {
+    private void requireAdministrator(@Nullable X509Certificate caller) throws IOException {
+        if (!settings.enabled()) {
+            throw new IOException(
+                    "the application has switched administration off, with"
+                            + " disableAdministration()");
+        }
         if (tls == null) {
             return;
         }
@@ -50,7 +65,7 @@ record AdminService(ServedGroups served, @Nullable PeerTls tls, Set<String> admi
         }
         String name = Names.common(caller);
         String own = served.groups().peerAddress();
-        if (!administrators.contains(name)
+        if (!settings.administrators().contains(name)
                 && (own == null
                         || !tls.proof().test(caller, PeerUrls.parse("https://" + own).host()))) {
             throw new IOException(
@@ -60,20 +75,24 @@ record AdminService(ServedGroups served, @Nullable PeerTls tls, Set<String> admi
     }
 
     @Override
-    public void handle(Bytes bytes, AdminCallService.ResponseSink responses)
+    public void handle(
+            AdminCallService.Caller caller, Bytes bytes, AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException {
-        AdminRequest request = AdminRequest.decode(bytes);
+        AdminRequest request = null;
+        try {
+            request = AdminRequest.decode(bytes);
+            log.onRequested(caller, request);
+            respond(request, responses);
+        } catch (IOException | RuntimeException failure) {
+            log.onFailed(caller, request, failure);
+            throw failure;
+        }
+    }
+
+    private void respond(AdminRequest request, AdminCallService.ResponseSink responses)
+            throws IOException, InterruptedException {
         if (!request.cluster().isEmpty()) {
             served.requireCluster(request.cluster());
-        }
-        if (!request.kind().onlyReports()) {
-            LOG.log(
-                    Level.INFO,
-                    "an administrator requests %s %s%s"
-                            .formatted(
-                                    request.kind(),
-                                    request.arguments().stream().map(Arguments::quote).toList(),
-                                    request.group() < 0 ? "" : " for group " + request.group()));
         }
         try {
             for (AdminRow row : execute(request, responses)) {
@@ -122,25 +141,20 @@ record AdminService(ServedGroups served, @Nullable PeerTls tls, Set<String> admi
                 member(request).backupLocal(new ResponseStream(responses));
                 yield List.of();
             }
-            case MOVE -> {
-                host().moveReplica(request.group(), request.argument(0), request.argument(1)).get();
-                yield List.of(
-                        new AdminRow()
-                                .with("group", request.group())
-                                .with("from", request.argument(0))
-                                .with("to", request.argument(1)));
-            }
-            case ADD_REPLICA -> {
-                host().addReplica(request.group(), request.argument(0)).get();
-                yield List.of(
-                        new AdminRow()
-                                .with("group", request.group())
-                                .with("to", request.argument(0)));
-            }
-            case VERIFY -> {
-                DirectoryReport report = host().verifyGroup(request.group()).get();
-                yield List.of(AdminRow.ofVerification(report.isSound(), report));
-            }
+            case MOVE -> host(request).move();
+            case ADD_REPLICA -> host(request).addReplica();
+            case VERIFY -> host(request).verify();
+            case DRAIN -> host(request).drain();
+            case END_DRAIN -> host(request).endDrain();
+            case HOST_STATUS -> host(request).status();
+            case EVACUATE -> host(request).evacuate(responses);
+            case REFILL -> host(request).refill(responses);
+            case RESTORE_HOST -> host(request).restore(responses);
+            case CREATE_GROUP -> host(request).create();
+            case REOPEN_GROUP -> host(request).reopen();
+            case DELETE_GROUP -> host(request).delete(responses);
+            case REMOVE_REPLICA -> host(request).removeReplica(responses);
+            case FORCE_GROUP -> host(request).force(responses);
             case CAN_STOP -> {
                 if (served.groups().host() != null
                         && request.group() == ClientRequest.NO_GROUP
@@ -153,10 +167,6 @@ record AdminService(ServedGroups served, @Nullable PeerTls tls, Set<String> admi
                                 .get();
                 yield List.of(AdminRow.ofStopCheck(verdict.isAllowed(), verdict));
             }
-            case DRAIN -> {
-                host().drain().get();
-                yield List.of(new AdminRow().with("drained", host().address()));
-            }
         };
     }
 
@@ -164,12 +174,12 @@ record AdminService(ServedGroups served, @Nullable PeerTls tls, Set<String> admi
         return served.groups().member(request.group());
     }
 
-    private RaftHost<?> host() throws IOException {
+    private HostCommands host(AdminRequest request) throws IOException {
         RaftHost<?> host = served.groups().host();
         if (host == null) {
             throw new IOException("this command needs a RaftHost, but this is a single RaftNode");
         }
-        return host;
+        return new HostCommands(host, request);
     }
 
     /** On a host, such a change would name a replica that no host creates. */

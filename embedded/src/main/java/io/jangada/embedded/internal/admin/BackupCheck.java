@@ -72,7 +72,7 @@ public record BackupCheck(Path file, @Nullable BackupInfo info, @Nullable String
     }
 
     /** Returns the backup's description, or throws what is wrong with it. */
-    BackupInfo requireSound() throws IOException {
+    public BackupInfo requireSound() throws IOException {
         if (info == null || problem != null) {
             throw new IOException("backup " + file + " cannot be restored: " + problem);
         }

@@ -78,7 +78,7 @@ public final class LibraryRestore implements BackupRestorer.Target<IOException> 
         ClusterRecord record =
                 LibraryRecords.founding(
                         settings.cluster(),
-                        clusterId(backup),
+                        options.clusterId(settings.cluster(), backup),
                         settings.config().self(),
                         settings.founders());
         LogPosition start =
@@ -151,18 +151,6 @@ public final class LibraryRestore implements BackupRestorer.Target<IOException> 
     public void finish(Identity identity) throws IOException {
         Files.delete(directory.resolve(DataDirectory.RESTORING));
         DurableText.force(directory);
-    }
-
-    /** Members have the same id only if they start with the same state at the same index. */
-    private long clusterId(BackupInfo backup) {
-        return LibraryRecords.digest(
-                "%s %s %d %d %s"
-                        .formatted(
-                                settings.cluster(),
-                                backup.sha256(),
-                                options.skippedIndexes(),
-                                options.skippedTerms(),
-                                options.token()));
     }
 
     /** Deletes what the restore has created, the marker last. */

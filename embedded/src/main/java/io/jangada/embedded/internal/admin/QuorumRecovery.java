@@ -8,6 +8,7 @@ import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.member.BlockingCall;
 import io.jangada.embedded.internal.offline.ForcedCluster;
+import io.jangada.node.Chance;
 import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.internal.offline.InterruptedForceCheck;
 import io.jangada.node.storage.Disk;
@@ -117,7 +118,7 @@ public final class QuorumRecovery {
                 new RecoveryPlan(directory.openMemberDisk(), directory.limits(), null, alone);
         Opening.Recovered storage;
         try {
-            storage = plan.run(record);
+            storage = plan.run(record, Chance.system());
         } catch (IOException refused) {
             throw refusal(StartRefusedException.refusalOf(refused).describe(directory.wording()));
         }

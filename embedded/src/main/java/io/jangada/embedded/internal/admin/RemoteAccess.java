@@ -1,7 +1,6 @@
 package io.jangada.embedded.internal.admin;
 
 import io.grpc.ServerServiceDefinition;
-import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.ClientPortSettings;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.client.ClientService;
@@ -15,15 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 
 /**
  * The client port and the administration service of one process. They exist before its members do,
  * so that a wrong setting fails the start before anything is written. Thread-safe.
  */
 public final class RemoteAccess implements AutoCloseable {
-    private static final int ADMINISTRATORS_MAX = 64;
-
     private final ServedGroups served;
     private final AdminService admin;
     private final @Nullable ClientCallServer server;
@@ -33,14 +29,14 @@ public final class RemoteAccess implements AutoCloseable {
             PeerUrls urls,
             @Nullable PeerTls tls,
             @Nullable ClientPortSettings port,
-            Set<String> administrators)
+            AdminSettings administration)
             throws IOException {
-        if (!administrators.isEmpty() && (tls == null || !tls.mutual())) {
+        if (!administration.administrators().isEmpty() && (tls == null || !tls.mutual())) {
             throw new IllegalArgumentException(
                     "administrators needs mutual tls, because only a certificate names a caller");
         }
         this.served = new ServedGroups(cluster);
-        this.admin = new AdminService(served, tls, administrators);
+        this.admin = new AdminService(served, tls, administration, new AdminLog());
         this.server =
                 port == null
                         ? null
@@ -49,20 +45,6 @@ public final class RemoteAccess implements AutoCloseable {
                                 port.loadTls(tls),
                                 port.budgetBytes(),
                                 new ClientService(served, port)::handle);
-    }
-
-    public static Set<String> requireAdministrators(String... names) {
-        Arguments.requireRange(
-                "the number of administrators",
-                Arguments.requireNonNull("administrators", names).length,
-                0,
-                ADMINISTRATORS_MAX);
-        for (String name : names) {
-            if (Arguments.requireNonNull("an administrator's name", name).isBlank()) {
-                throw new IllegalArgumentException("an administrator's name must not be blank");
-            }
-        }
-        return Set.copyOf(List.of(names));
     }
 
     /** Returns what the peer port serves besides the peers. */

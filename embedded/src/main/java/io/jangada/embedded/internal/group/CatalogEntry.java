@@ -35,6 +35,11 @@ public record CatalogEntry(
         DAMAGED,
         /** The tombstone of a replica whose group continues elsewhere. */
         REMOVED,
+        /**
+         * Like {@link #REMOVED}, for a replica that was out of touch with its group. Its host
+         * cannot delete the group on its own word. Other hosts are told {@code REMOVED}.
+         */
+        STALE,
         /** The tombstone of a group. */
         DELETED
     }
@@ -59,6 +64,15 @@ public record CatalogEntry(
 
     public boolean isLive() {
         return state == State.LIVE;
+    }
+
+    boolean isRemoved() {
+        return state == State.REMOVED || state == State.STALE;
+    }
+
+    /** Returns the entry that other hosts get, which may run 0.6.0. */
+    CatalogEntry forPeers() {
+        return state == State.STALE ? with(State.REMOVED, record) : this;
     }
 
     public boolean hasRecord() {

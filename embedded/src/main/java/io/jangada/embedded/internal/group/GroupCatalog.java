@@ -4,6 +4,8 @@ import io.jangada.embedded.internal.group.CatalogEntry.State;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.node.storage.Disk;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,7 +53,7 @@ public final class GroupCatalog {
     /** The key of every group. Tombstones are read from the disk when they are needed. */
     private final Map<Long, Long> keys = new ConcurrentHashMap<>();
 
-    private final Map<Long, CatalogEntry> replicas = new ConcurrentHashMap<>();
+    private final Map<Long, CatalogEntry> replicas = new ConcurrentSkipListMap<>();
 
     /** The groups that count towards the limit, with those being written. Guarded by this. */
     private final Set<Long> admitted = new HashSet<>();
@@ -103,17 +106,36 @@ public final class GroupCatalog {
     }
 
     private static CatalogEntry read(Disk disk, long group, long key) {
-        String file = fileName(group, key);
+        CatalogEntry entry = tryRead(disk, fileName(group, key));
+        return entry != null && entry.group() == group && entry.key() == key
+                ? entry
+                : CatalogEntry.damaged(group, key);
+    }
+
+    /** Returns null if the file is missing, unreadable or corrupt. */
+    static @Nullable CatalogEntry tryRead(Disk disk, String file) {
         try {
             byte[] text = new byte[(int) Math.min(disk.size(file), CatalogEntry.BYTES_MAX)];
             disk.read(file, 0, ByteBuffer.wrap(text));
-            CatalogEntry entry = CatalogEntry.decode(new String(text, StandardCharsets.UTF_8));
-            return entry.group() == group && entry.key() == key
-                    ? entry
-                    : CatalogEntry.damaged(group, key);
+            return CatalogEntry.decode(new String(text, StandardCharsets.UTF_8));
         } catch (IOException unreadable) {
-            return CatalogEntry.damaged(group, key);
+            return null;
         }
+    }
+
+    /**
+     * Whether the group's entry is damaged but still has its key, under which the shared log has
+     * kept the replica's writes. An {@linkplain #adopt adopted} replica has lost both.
+     */
+    boolean isUnreadable(long group) {
+        CatalogEntry entry = get(group);
+        return entry.state() == State.DAMAGED
+                && !entry.equals(tryRead(disk, fileName(group, entry.key())));
+    }
+
+    /** Replaces an {@linkplain #isUnreadable unreadable} entry. */
+    void repair(CatalogEntry copy) throws IOException {
+        store(copy);
     }
 
     /** It may read the disk. */
@@ -130,7 +152,7 @@ public final class GroupCatalog {
         return keys.containsKey(group) && !replicas.containsKey(group);
     }
 
-    /** The entries that are not tombstones. */
+    /** The entries that are not tombstones, in the order of their groups. */
     public List<CatalogEntry> replicas() {
         return List.copyOf(replicas.values());
     }
@@ -161,7 +183,7 @@ public final class GroupCatalog {
                 && (!joins || present.isOf(wanted.record().clusterId()))) {
             throw new ConflictException(group, "was deleted, and its id cannot be used again");
         }
-        if (present.state() == State.REMOVED && !joins) {
+        if (present.isRemoved() && !joins) {
             throw new ConflictException(group, "already exists, and has moved to other hosts");
         }
         if (present.key() != wanted.key() || present.isSameMember(wanted)) {
@@ -290,6 +312,11 @@ public final class GroupCatalog {
      * if it has become live since, because it may be a voter by now.
      */
     public void remove(CatalogEntry seen) throws IOException {
+        remove(seen, State.REMOVED);
+    }
+
+    /** Like {@link #remove(CatalogEntry)}, with the state {@code REMOVED} or {@code STALE}. */
+    void remove(CatalogEntry seen, State tombstone) throws IOException {
         CatalogEntry present = get(seen.group());
         if (present.hasReplica()
                 && present.key() == seen.key()
@@ -297,7 +324,10 @@ public final class GroupCatalog {
             if (seen.state() == State.RESERVED && present.isLive()) {
                 throw changed(seen.group());
             }
-            store(present.with(State.REMOVED, seen.record()).withHosts(seen.hosts()));
+            store(present.with(tombstone, seen.record()).withHosts(seen.hosts()));
+        } else if (present.state() == State.STALE && present.key() == seen.key()) {
+            // The replica has learned of its removal just before the move that made it could tell.
+            update(present.with(tombstone, present.record()));
         }
     }
 

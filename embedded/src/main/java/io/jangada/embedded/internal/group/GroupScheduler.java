@@ -1,5 +1,6 @@
 package io.jangada.embedded.internal.group;
 
+import io.jangada.node.Chance;
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.thread.PartRunner;
 import io.jangada.node.internal.thread.PartScheduler;
@@ -23,6 +24,11 @@ public record GroupScheduler(PartScheduler shared, long group, GroupLogs logs)
             BiConsumer<String, Throwable> onFailure,
             @Nullable ScheduledExecutorService loop) {
         return shared.newRunner("group-" + group, onFailure, loop);
+    }
+
+    @Override
+    public Chance newChance() {
+        return shared.newChance();
     }
 
     @Override

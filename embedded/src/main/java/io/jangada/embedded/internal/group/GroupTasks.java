@@ -33,14 +33,18 @@ final class GroupTasks {
     }
 
     <T> CompletableFuture<T> submit(long group, Callable<T> step) {
+        return submit(group, step, executor);
+    }
+
+    <T> CompletableFuture<T> submit(long group, Callable<T> step, Executor threads) {
         CompletableFuture<T> result = new CompletableFuture<>();
         pending.incrementAndGet();
         CompletableFuture<?> previous = latest.put(group, result);
         Runnable task = () -> run(group, step, result);
         if (previous == null) {
-            executor.execute(task);
+            threads.execute(task);
         } else {
-            var unused = previous.whenComplete((value, failure) -> executor.execute(task));
+            var unused = previous.whenComplete((value, failure) -> threads.execute(task));
         }
         return result;
     }

@@ -13,7 +13,6 @@ import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.node.storage.Disk;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.PeerTls;
-import io.jangada.transport.internal.mux.SharedSockets;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,7 @@ import java.util.function.Function;
 /** Carries {@link HostRequest}s between hosts. It never blocks, and is thread-safe. */
 public record HostCalls(
         HostSettings settings,
-        SharedSockets sockets,
+        HostPlatform.Network network,
         RequestGate gate,
         Function<HostRequest, CompletableFuture<Response>> local) {
     /** Above the sum of the timeouts within a move. A silent host fails a call much earlier. */
@@ -44,9 +43,14 @@ public record HostCalls(
 
     /** For a host that may well be dead, which then counts as having no replica. */
     CompletableFuture<Response> describeIfReachable(String host, long group) {
-        CatalogEntry absent = CatalogEntry.absent(group);
-        return attempt(new HostRequest(Step.DESCRIBE, settings.url(), host, absent, "", ""))
-                .exceptionally(unreachable -> new Response(absent, false, ""));
+        return describeOnce(host, group).exceptionally(unreachable -> Response.absent(group));
+    }
+
+    /** Like {@link #describe}, without a second attempt. */
+    CompletableFuture<Response> describeOnce(String host, long group) {
+        return attempt(
+                new HostRequest(
+                        Step.DESCRIBE, settings.url(), host, CatalogEntry.absent(group), "", ""));
     }
 
     CompletableFuture<Response> call(String host, Step step, CatalogEntry entry) {
@@ -70,12 +74,14 @@ public record HostCalls(
                             && environment.clock().now() - startNanos > RECONNECT_WAIT.toNanos()) {
                         throw RaftExceptions.of(
                                 FailureReason.TIMED_OUT,
-                                "host %s does not respond about group %d; call again once it does: %s"
+                                "host %s does not respond%s; call again once it does: %s"
                                         .formatted(
                                                 PeerUrls.toAddress(request.receiver()),
-                                                request.entry().group(),
+                                                request.step() == Step.LIST
+                                                        ? ""
+                                                        : " about group " + request.entry().group(),
                                                 failure.getMessage()),
-                                request.step() != Step.DESCRIBE && request.step() != Step.CHECK,
+                                !request.step().changesNothing(),
                                 failure);
                     }
                     CompletableFuture<Void> pause = new CompletableFuture<>();
@@ -101,7 +107,27 @@ public record HostCalls(
                         throw describeFailure(failure);
                     });
         }
-        return sockets.ask(PeerUrls.parse(request.receiver()), request.encode(), CALL_TIMEOUT)
+        return send(request, HostRequest.VERSION)
+                .exceptionallyCompose(thrown ->
+                        RetryLoop.unwrap(thrown) instanceof RaftException refusal
+                                        && refusal.reason() == FailureReason.UNSUPPORTED
+                                ? sendToOlderHost(request)
+                                : CompletableFuture.failedFuture(thrown));
+    }
+
+    private CompletableFuture<Response> sendToOlderHost(HostRequest request) {
+        if (!request.step().isInFirstVersion()) {
+            throw RaftExceptions.of(
+                    FailureReason.UNSUPPORTED,
+                    "host %s runs Jangada 0.6.0, which lacks this operation; upgrade it first"
+                            .formatted(PeerUrls.toAddress(request.receiver())));
+        }
+        return send(request, HostRequest.FIRST_VERSION);
+    }
+
+    private CompletableFuture<Response> send(HostRequest request, int version) {
+        return network.ask(
+                        PeerUrls.parse(request.receiver()), request.encode(version), CALL_TIMEOUT)
                 .thenApply(Response::decode);
     }
 
@@ -110,7 +136,7 @@ public record HostCalls(
         return CompletableFuture.completedFuture(bytes)
                 .thenApply(HostRequest::decode)
                 .thenCompose(request -> local.apply(authorize(request, caller)))
-                .thenApply(Response::encode)
+                .thenApply(response -> response.encode(HostRequest.versionOf(bytes)))
                 .exceptionally(failure -> Response.encodeFailure(describeFailure(failure)));
     }
 

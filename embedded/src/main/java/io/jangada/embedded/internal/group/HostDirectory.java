@@ -4,12 +4,12 @@ import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.LibraryRecords;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.Chance;
+import io.jangada.node.internal.sharedlog.GroupFiles;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.ReadOnlyDisk;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
@@ -22,12 +22,13 @@ import java.util.stream.Stream;
  * The directory of a {@code RaftHost}, which embedded/DESIGN.md describes. It is locked until it is
  * closed.
  */
-public final class HostDirectory implements Closeable {
+public final class HostDirectory implements HostFiles {
     private static final String HEADER = "jangada host 1";
     private static final int RECORD_BYTES_MAX = 4096;
 
     private final Path path;
     private final Disk lock;
+    private final GroupFiles files = new GroupFiles(GroupFiles.DESCRIPTORS_MAX);
 
     private HostDirectory(Path path, Disk lock) {
         this.path = path;
@@ -70,13 +71,23 @@ public final class HostDirectory implements Closeable {
         }
     }
 
-    static String lockOwner() {
+    @Override
+    public String newLockOwner() {
+        return lockOwner();
+    }
+
+    private static String lockOwner() {
         return "process %d (start %x)"
                 .formatted(ProcessHandle.current().pid(), Chance.system().bits());
     }
 
-    /** Records the host in a new directory, and refuses that of another host. */
+    @Override
     public void claim(String cluster, String url) throws IOException {
+        recordOrCompare(cluster, url);
+        LibraryDirectory.deleteTree(probes());
+    }
+
+    private void recordOrCompare(String cluster, String url) throws IOException {
         Path file = path.resolve(LibraryDirectory.HOST);
         List<String> own = List.of(HEADER, cluster, url);
         if (!Files.exists(file)) {
@@ -118,21 +129,62 @@ public final class HostDirectory implements Closeable {
         return path.resolve("groups");
     }
 
-    Path replica(long group) {
+    @Override
+    public Disk openCatalog() throws IOException {
+        return files.open(catalog());
+    }
+
+    @Override
+    public Disk openLog() throws IOException {
+        return FileDisk.open(log());
+    }
+
+    @Override
+    public Disk openMember(long group) throws IOException {
+        return files.open(member(group));
+    }
+
+    @Override
+    public Disk readMember(long group) throws IOException {
+        return ReadOnlyDisk.open(member(group), (file, bytes) -> {});
+    }
+
+    private Path member(long group) {
+        return replica(group).resolve(DataDirectory.MEMBER);
+    }
+
+    @Override
+    public boolean hasMember(long group) {
+        return Files.exists(member(group));
+    }
+
+    /** In doubt it has the file, because a missing one lets a new replica's files be deleted. */
+    @Override
+    public boolean hasMemberFile(long group, String file) {
+        return !Files.notExists(member(group).resolve(file));
+    }
+
+    @Override
+    public void deleteMemberFile(long group, String file) throws IOException {
+        Files.deleteIfExists(member(group).resolve(file));
+    }
+
+    @Override
+    public Path replica(long group) {
         return groups().resolve(Long.toString(group));
     }
 
-    /** For a state machine that is only asked for its codec. */
+    @Override
     public Path probe(long group) {
         return probes().resolve(Long.toString(group));
     }
 
-    Path probes() {
+    private Path probes() {
         return path.resolve("probes");
     }
 
-    /** The groups that have files. */
-    List<Long> listReplicas() throws IOException {
+    @Override
+    public List<Long> listReplicas() throws IOException {
         FileDisk.create(groups());
         try (Stream<Path> all = Files.list(groups())) {
             return all.map(each -> each.getFileName().toString())
@@ -142,8 +194,8 @@ public final class HostDirectory implements Closeable {
         }
     }
 
-    /** It is durable, so that a later replica cannot inherit a file. */
-    void deleteReplica(long group) throws IOException {
+    @Override
+    public void deleteReplica(long group) throws IOException {
         if (Files.exists(replica(group))) {
             LibraryDirectory.deleteTree(replica(group));
             DurableText.force(groups());

@@ -28,6 +28,10 @@ public final class HostLeadership {
         draining = true;
     }
 
+    void endDrain() {
+        draining = false;
+    }
+
     LeaderPreference preferenceOf(long group) {
         return new LeaderPreference() {
             @Override
@@ -62,12 +66,14 @@ public final class HostLeadership {
     }
 
     /** Repeats a transfer until the replica does not lead, for at most four request timeouts. */
-    static CompletableFuture<Boolean> handOver(long group, RaftNode<?> replica, RequestGate gate) {
+    CompletableFuture<Boolean> handOver(long group, RaftNode<?> replica, RequestGate gate) {
         return RetryLoop.run(
                 RunningMember.of(replica).requestTimeout().multipliedBy(4),
                 gate,
                 loop -> {
-                    if (!canHandOver(replica) || RunningMember.of(replica).stopReason() != null) {
+                    if (!draining
+                            || !canHandOver(replica)
+                            || RunningMember.of(replica).stopReason() != null) {
                         return CompletableFuture.completedFuture(true);
                     }
                     return replica.node()

@@ -4,9 +4,11 @@ import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.member.RaftExceptions;
+import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.raft.Bytes;
 
 import java.io.IOException;
+import java.util.List;
 
 /**
  * One step that a host asks of another, or of itself. Every step is safe to repeat and to delay.
@@ -14,12 +16,19 @@ import java.io.IOException;
  *
  * @param sender the URL of the asking host
  * @param receiver the URL under which the sender knows the asked host
- * @param from the URL that a move leaves; empty if it only adds a replica, and for other steps
- * @param to the URL that a move leads to
+ * @param from the URL that a move leaves, or whose groups are listed; for {@code REMOVE}, the
+ *     receiver if the replica had been removed before, in its absence; otherwise empty
+ * @param to the URL that a move leads to; for {@code RELOCATE}, several with spaces between them
  */
 public record HostRequest(
         Step step, String sender, String receiver, CatalogEntry entry, String from, String to) {
-    private static final int VERSION = 1;
+    /** The format of 0.6.0, which refuses any other. */
+    static final int FIRST_VERSION = 1;
+
+    static final int VERSION = 2;
+
+    /** Room for the ids of all groups of a host. */
+    private static final int BYTES_MAX = 1 << 20;
 
     /** The names are sent. */
     public enum Step {
@@ -31,22 +40,61 @@ public record HostRequest(
         READMIT,
         REMOVE,
         DELETE,
-        MOVE
+        MOVE,
+        /** Succeeds only if a linearizable read shows that the entry's member was removed. */
+        CONFIRM_REMOVAL,
+        /**
+         * Lists the groups with a member on {@code from}, and all hosts that the receiver knows.
+         */
+        LIST,
+        /** Moves the member on {@code from}, if there is one, to the first target that fits. */
+        RELOCATE;
+
+        boolean isInFirstVersion() {
+            return this != CONFIRM_REMOVAL && this != LIST && this != RELOCATE;
+        }
+
+        boolean changesNothing() {
+            return this == DESCRIBE || this == CHECK || this == CONFIRM_REMOVAL || this == LIST;
+        }
     }
 
     /**
      * The group on the asked host after the step.
      *
      * @param entry with the latest members that the replica knows
-     * @param codec the name of the command codec; empty if the state machine is untyped or unknown
+     * @param hasLeader a host of 0.6.0 does not say, so its running replica is taken to have one
+     * @param codec such a host gives only the name
+     * @param listing the result of {@code LIST}: group ids and URLs
      */
-    record Response(CatalogEntry entry, boolean running, String codec) {
-        public Bytes encode() {
-            return encodeFields("OK", Boolean.toString(running), codec, entry.encode());
+    record Response(
+            CatalogEntry entry,
+            boolean running,
+            boolean hasLeader,
+            CodecSupport codec,
+            List<String> listing) {
+        static Response ofListing(List<String> listing) {
+            return new Response(
+                    CatalogEntry.absent(0), false, false, CodecSupport.UNKNOWN, listing);
+        }
+
+        static Response absent(long group) {
+            return new Response(
+                    CatalogEntry.absent(group), false, false, CodecSupport.UNKNOWN, List.of());
+        }
+
+        Bytes encode(int version) {
+            String codecLine =
+                    version == FIRST_VERSION
+                            ? codec.name()
+                            : hasLeader + " " + codec.format() + " " + String.join(" ", listing);
+            return encodeFields(
+                    version, "OK", Boolean.toString(running), codecLine, entry.forPeers().encode());
         }
 
         static Bytes encodeFailure(RaftException failure) {
             return encodeFields(
+                    FIRST_VERSION,
                     failure.reason().name(),
                     Boolean.toString(failure.mayHaveTakenEffect()),
                     "",
@@ -54,14 +102,30 @@ public record HostRequest(
         }
 
         /** Throws the {@link RaftException} of a step that has failed. */
-        public static Response decode(Bytes bytes) {
+        static Response decode(Bytes bytes) {
             try {
                 String[] fields = decodeFields(bytes, 4);
                 boolean flag = Boolean.parseBoolean(fields[2]);
                 if (!fields[1].equals("OK")) {
                     throw RaftExceptions.of(FailureReason.valueOf(fields[1]), fields[4], flag);
                 }
-                return new Response(CatalogEntry.decode(fields[4]), flag, fields[3]);
+                CatalogEntry entry = CatalogEntry.decode(fields[4]);
+                if (versionOf(bytes) == FIRST_VERSION) {
+                    CodecSupport named =
+                            new CodecSupport(fields[3], CodecSupport.VERSION_MAX, true);
+                    return new Response(entry, flag, flag, named, List.of());
+                }
+                List<String> words = List.of(fields[3].strip().split(" ", -1));
+                CodecSupport codec = words.size() < 2 ? null : CodecSupport.parse(words.get(1));
+                if (codec == null) {
+                    throw new IOException("it names no codec");
+                }
+                return new Response(
+                        entry,
+                        flag,
+                        Boolean.parseBoolean(words.getFirst()),
+                        codec,
+                        words.subList(2, words.size()));
             } catch (IOException | IllegalArgumentException malformed) {
                 throw RaftExceptions.asUnknown(unreadable(malformed));
             }
@@ -69,7 +133,12 @@ public record HostRequest(
     }
 
     public Bytes encode() {
-        return encodeFields(step.name(), sender, receiver, from, to, entry.encode());
+        return encode(VERSION);
+    }
+
+    Bytes encode(int version) {
+        return encodeFields(
+                version, step.name(), sender, receiver, from, to, entry.forPeers().encode());
     }
 
     public static HostRequest decode(Bytes bytes) {
@@ -87,19 +156,24 @@ public record HostRequest(
         }
     }
 
+    /** Returns the version of a message that has been decoded. */
+    static int versionOf(Bytes message) {
+        return message.buffer().get() - '0';
+    }
+
     /** Only the last field may have several lines. */
-    private static Bytes encodeFields(String... fields) {
-        return Bytes.utf8(VERSION + "\n" + String.join("\n", fields));
+    private static Bytes encodeFields(int version, String... fields) {
+        return Bytes.utf8(version + "\n" + String.join("\n", fields));
     }
 
     /** Returns the version and {@code count} fields. */
     private static String[] decodeFields(Bytes bytes, int count) throws IOException {
-        if (bytes.size() > CatalogEntry.BYTES_MAX) {
+        if (bytes.size() > BYTES_MAX) {
             throw new IOException("it has " + bytes.size() + " bytes");
         }
         String[] fields = bytes.text().split("\n", count + 1);
-        if (fields.length <= count || !fields[0].equals(Integer.toString(VERSION))) {
-            throw new IOException("its format is not version " + VERSION);
+        if (fields.length <= count || !fields[0].matches("[12]")) {
+            throw new IOException("its format is neither version 1 nor 2");
         }
         return fields;
     }

@@ -1,5 +1,6 @@
 package io.jangada.embedded.internal.group;
 
+import io.jangada.embedded.HostStatus;
 import io.jangada.embedded.RaftHost;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.ReplicaFactory;
@@ -10,11 +11,7 @@ import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.internal.thread.PartRunner;
-import io.jangada.node.internal.thread.Place.Pool;
-import io.jangada.node.internal.thread.Placement;
-import io.jangada.node.internal.thread.Scheduler;
-import io.jangada.transport.internal.mux.SharedSockets;
-import io.jangada.transport.internal.socket.ShadedPeerSockets;
+import io.jangada.node.internal.thread.PartScheduler;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +22,9 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -38,25 +33,24 @@ public final class HostRuntime<R> {
     private static final System.Logger LOG = System.getLogger(RaftHost.class.getName());
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
     private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(5);
-    private static final int CALLBACK_THREADS = 2;
-    private static final Duration CALLBACK_CHECK_INTERVAL = Duration.ofMillis(10);
 
-    /** They open and close replicas, and mostly wait for fsyncs. */
-    private static final int LIFECYCLE_THREADS = 4;
-
-    private static final int LIFECYCLE_THREADS_MAX = 256;
-    private static final Duration LIFECYCLE_CHECK_INTERVAL = Duration.ofMillis(500);
+    /** While the replicas open, the shared log makes one fsync in this time for all of them. */
+    private static final Duration STARTUP_BATCH_INTERVAL = Duration.ofMillis(20);
 
     public final CallbackExecutor callbacks;
     public final RequestGate gate;
     public final HostedReplicas<R> replicas;
     public final ReplicaTools<R> tools;
+    public final HostBackup<R> backups;
     public final HostCalls calls;
     public final RemoteAccess remote;
 
     private final HostSettings settings;
-    private final SharedSockets sockets;
-    private final ReplicaReadmissions readmissions;
+    private final HostPlatform.Threads threads;
+    private final HostPlatform.Network network;
+    private final HostStorage storage;
+    private final HostRequestExecutor requests;
+    private final StaleReplicaCheck staleReplicas;
     private final HostEnvironment environment;
     private final HostLeadership leadership = new HostLeadership();
 
@@ -66,122 +60,113 @@ public final class HostRuntime<R> {
     /** Holds back other hosts' requests while a replica could pass for missing or failed. */
     private final CompletableFuture<HostCalls> serving = new CompletableFuture<>();
 
-    /** The last unfinished move of each group. */
-    private final Map<Long, CompletableFuture<Void>> moves = new ConcurrentHashMap<>();
-
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    public static <R> HostRuntime<R> start(HostSettings settings, ReplicaFactory<R> factory)
+    public static <R> HostRuntime<R> start(
+            HostSettings settings, ReplicaFactory<R> factory, HostPlatform platform)
             throws IOException {
         ArrayDeque<Closeable> resources = new ArrayDeque<>();
         HostRuntime<R> runtime;
         try {
-            runtime = new HostRuntime<>(settings, factory, resources);
+            runtime = new HostRuntime<>(settings, factory, platform, resources);
         } catch (Throwable failure) {
             Closeable acquired = () -> release(resources);
             try (acquired) {
                 throw failure;
             }
         }
-        runtime.replicas.openAll(() -> runtime.serving.complete(runtime.calls));
+        runtime.openReplicas();
+        return runtime;
+    }
+
+    private void openReplicas() {
+        storage.log()
+                .setBatchInterval(
+                        Math.min(
+                                STARTUP_BATCH_INTERVAL.toNanos(),
+                                settings.electionTimeout().toNanos() / 20));
+        replicas.openAll(threads.startup(), () -> serving.complete(calls));
+        storage.log().setBatchInterval(0);
+        staleReplicas.start();
         LOG.log(
                 Level.INFO,
                 "host %s has started with %d groups, of which %d have failed"
                         .formatted(
                                 settings.address(),
-                                runtime.replicas.groups().size(),
-                                runtime.replicas.failedGroups().size()));
-        return runtime;
+                                replicas.groups().size(),
+                                replicas.failedGroups().size()));
     }
 
     private HostRuntime(
-            HostSettings settings, ReplicaFactory<R> factory, ArrayDeque<Closeable> resources)
+            HostSettings settings,
+            ReplicaFactory<R> factory,
+            HostPlatform platform,
+            ArrayDeque<Closeable> resources)
             throws IOException {
         this.settings = settings;
         this.resources = resources;
-        String name = settings.address();
-        GroupLimits limits = settings.limits();
-        HostDirectory directory = HostDirectory.lock(settings.directory());
-        resources.push(directory);
+        HostFiles files = platform.lockFiles(settings);
+        resources.push(files);
         remote =
                 new RemoteAccess(
                         settings.cluster(),
                         settings.urls(),
                         settings.tls(),
                         settings.clientPort(),
-                        settings.administrators());
+                        settings.administration());
         resources.push(remote::close);
-        Scheduler scheduler = new Scheduler(Placement.shared(name), limits.budget());
-        resources.push(scheduler::close);
-        sockets =
-                new SharedSockets(
-                        new SharedSockets.Settings(
-                                settings.cluster(),
-                                List.of(settings.listen()),
-                                settings.tls(),
-                                settings.electionTimeout(),
-                                limits.transport(),
-                                limits.sendQueueBytes()));
-        resources.push(sockets::close);
+        threads = platform.newThreads(settings);
+        resources.push(threads.closer());
+        environment = threads.environment();
+        network = platform.newNetwork(settings);
+        resources.push(network::close);
         // A port that is taken must fail the start before the directory records the address.
-        sockets.start(
+        network.start(
                 (request, caller) -> serving.thenCompose(ready -> ready.serve(request, caller)),
-                remote.newPeerPortServices());
-        directory.claim(settings.cluster(), settings.url());
-        HostStorage storage = openStorage(directory, limits, scheduler, resources);
+                remote);
+        files.claim(settings.cluster(), settings.url());
+        storage = openStorage(files, settings, threads, resources);
 
-        HostEnvironment.Timer timer = HostEnvironment.systemTimer();
-        environment = new HostEnvironment(scheduler, timer, ShadedPeerSockets::new);
-        callbacks =
-                new CallbackExecutor(
-                        scheduler.newExecutor(
-                                Pool.elastic(
-                                        "jangada-callback-" + name,
-                                        CALLBACK_THREADS,
-                                        CallbackExecutor.THREADS_MAX,
-                                        CALLBACK_CHECK_INTERVAL)),
-                        settings.executor());
-        Executor lifecycle =
-                scheduler.newExecutor(
-                        Pool.elastic(
-                                "jangada-groups-" + name,
-                                LIFECYCLE_THREADS,
-                                LIFECYCLE_THREADS_MAX,
-                                LIFECYCLE_CHECK_INTERVAL));
-
+        callbacks = new CallbackExecutor(threads.callbacks(), settings.executor());
+        Executor lifecycle = threads.lifecycle();
         gate = new RequestGate(environment, callbacks, this::stopReason);
         ReplicaOpener<R> opener =
                 new ReplicaOpener<>(
                         settings,
                         factory,
                         environment,
-                        sockets,
+                        network,
                         callbacks,
                         leadership,
-                        new GroupLogs(scheduler));
-        calls = new HostCalls(settings, sockets, gate, this::execute);
-        readmissions = new ReplicaReadmissions(storage, calls, opener, lifecycle);
+                        new GroupLogs(environment.clock()));
+        calls = new HostCalls(settings, network, gate, this::execute);
+        ReplicaReadmissions readmissions =
+                new ReplicaReadmissions(storage, calls, opener, lifecycle);
         replicas =
                 new HostedReplicas<>(
                         storage, opener, new GroupTasks(lifecycle), gate, readmissions);
+        requests = new HostRequestExecutor(calls, replicas, readmissions, lifecycle);
+        staleReplicas = new StaleReplicaCheck(calls, replicas, lifecycle);
         tools = new ReplicaTools<>(storage, opener, replicas);
+        backups = new HostBackup<>(calls, tools, callbacks, lifecycle);
     }
 
     private static HostStorage openStorage(
-            HostDirectory directory,
-            GroupLimits limits,
-            Scheduler scheduler,
+            HostFiles files,
+            HostSettings settings,
+            HostPlatform.Threads threads,
             ArrayDeque<Closeable> resources)
             throws IOException {
-        HostStorage storage = HostStorage.open(directory, limits, scheduler);
+        PartScheduler scheduler = threads.environment().clock();
+        HostStorage storage = HostStorage.open(files, settings, scheduler);
         resources.push(storage);
         storage.log().warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
         PartRunner runner =
                 scheduler.newRunner(
                         "shared-log", (reason, cause) -> LOG.log(Level.ERROR, reason, cause), null);
         resources.push(() -> runner.stop(Thread.currentThread()));
-        storage.log().start(runner::start);
+        threads.logStarter().accept(storage.log(), runner::start);
         return storage;
     }
 
@@ -190,46 +175,40 @@ public final class HostRuntime<R> {
     }
 
     private CompletableFuture<Response> execute(HostRequest request) {
-        long group = request.entry().group();
-        return replicas.submit(group, () -> replicas.execute(request.step(), request.entry()))
-                .thenCompose(own -> awaitGroup(request, own.entry()).thenApply(none -> own));
+        return requests.execute(request);
     }
 
-    /** The part of a request that waits for other members, and so must not hold a thread. */
-    private CompletableFuture<Void> awaitGroup(HostRequest request, CatalogEntry own) {
-        return switch (request.step()) {
-            case AWAIT_READY -> replicas.require(own.group()).awaitReady();
-            case READMIT -> readmissions.grant(replicas.require(own.group()), own, request.entry());
-            case MOVE -> moveInTurn(request, own);
-            case DESCRIBE, CHECK, RESERVE, START, REMOVE, DELETE -> CompletableFuture.allOf();
-        };
+    public HostStatus status() {
+        return ReplicaHealth.ofHost(replicas, leadership.isDraining(), stopReason() == null);
     }
 
-    /** A sender that loses its connection repeats a move that may still be running. */
-    private CompletableFuture<Void> moveInTurn(HostRequest request, CatalogEntry own) {
-        ReplicaMove move =
-                new ReplicaMove(
-                        calls, replicas.require(own.group()), own, request.from(), request.to());
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        return Objects.requireNonNullElse(moves.put(own.group(), ended), CompletableFuture.allOf())
-                .thenCompose(none -> move.run())
-                .whenComplete((none, failure) -> {
-                    moves.remove(own.group(), ended);
-                    ended.complete(null);
-                });
+    public void endDrain() {
+        boolean wasDraining = leadership.isDraining();
+        leadership.endDrain();
+        if (closing.get()) {
+            leadership.beginDrain();
+        } else if (wasDraining) {
+            // The leader of a quiet group asks no follower whether it is willing to lead again.
+            replicas.nodes()
+                    .values()
+                    .forEach(replica -> {
+                        var unused = replica.node().read();
+                    });
+        }
     }
 
     public CompletableFuture<Void> drain() {
         leadership.beginDrain();
         return CompletableFuture.allOf(
                 replicas.nodes().entrySet().stream()
-                        .map(each -> HostLeadership.handOver(each.getKey(), each.getValue(), gate))
+                        .map(each -> leadership.handOver(each.getKey(), each.getValue(), gate))
                         .toArray(CompletableFuture<?>[]::new));
     }
 
     public void close() {
         if (!closing.getAndSet(true)) {
             remote.close();
+            staleReplicas.stop();
             handOverAll();
             closeReplicas();
         }
@@ -275,7 +254,7 @@ public final class HostRuntime<R> {
     private void closeReplicas() {
         SortedMap<Long, CompletableFuture<Void>> open = replicas.closeAll();
         GroupTasks.awaitWhileProgressing(environment, List.copyOf(open.values()), CLOSE_PATIENCE);
-        sockets.close();
+        network.close();
         open.values().removeIf(CompletableFuture::isDone);
         var unused =
                 GroupCoordinator.all(List.copyOf(open.values()))

@@ -1,48 +1,41 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.embedded.internal.LibraryDirectory;
-import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.embedded.RaftHost;
 import io.jangada.node.Clock;
-import io.jangada.node.internal.sharedlog.GroupFiles;
 import io.jangada.node.internal.sharedlog.SharedLog;
 import io.jangada.node.storage.Disk;
-import io.jangada.node.storage.FileDisk;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Check;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.HashMap;
+import java.lang.System.Logger.Level;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /**
  * A host's catalog, its shared log and the files of its replicas. Thread-safe for different groups.
  */
 public record HostStorage(
-        HostDirectory directory,
-        GroupFiles files,
-        Disk catalogDisk,
-        GroupCatalog catalog,
-        SharedLog log,
-        Limits limits)
+        HostFiles files, Disk catalogDisk, GroupCatalog catalog, SharedLog log, Limits limits)
         implements Closeable {
-    /** Finishes interrupted deletions, and replays the shared log. */
-    public static HostStorage open(HostDirectory directory, GroupLimits limits, Clock clock)
+    private static final System.Logger LOG = System.getLogger(RaftHost.class.getName());
+
+    /** Finishes interrupted deletions, repairs the catalog, and replays the shared log. */
+    static HostStorage open(HostFiles files, HostSettings settings, Clock clock)
             throws IOException {
-        LibraryDirectory.deleteTree(directory.probes());
-        GroupFiles files = new GroupFiles(GroupFiles.DESCRIPTORS_MAX);
-        Disk catalogDisk = files.open(directory.catalog());
+        GroupLimits limits = settings.limits();
+        Disk catalogDisk = files.openCatalog();
         try {
             GroupCatalog catalog =
                     GroupCatalog.open(catalogDisk, limits.groupsMax(), GroupCatalog.ENTRIES_MAX);
-            for (long group : directory.listReplicas()) {
+            for (long group : files.listReplicas()) {
                 if (catalog.hasTombstone(group)) {
-                    directory.deleteReplica(group);
-                } else if (Files.exists(directory.replica(group).resolve(DataDirectory.MEMBER))) {
+                    files.deleteReplica(group);
+                } else if (files.hasMember(group)) {
                     catalog.adopt(group);
+                    repairEntry(files, settings, catalog, group);
                 }
             }
             long live = catalog.replicas().stream().filter(CatalogEntry::isLive).count();
@@ -51,28 +44,43 @@ public record HostStorage(
                         "the directory holds %d groups, but memoryBudget allows %d; raise it"
                                 .formatted(live, limits.groupsMax()));
             }
-            Map<Long, Path> paths = new HashMap<>();
-            catalog.replicas()
-                    .forEach(entry ->
-                            paths.put(
-                                    entry.key(),
-                                    directory
-                                            .replica(entry.group())
-                                            .resolve(DataDirectory.MEMBER)));
+            Map<Long, Long> groupByKey = new TreeMap<>();
+            catalog.replicas().forEach(entry -> groupByKey.put(entry.key(), entry.group()));
             SharedLog log =
                     SharedLog.open(
-                            FileDisk.open(directory.log()),
+                            files.openLog(),
                             catalogDisk,
-                            HostDirectory.lockOwner(),
+                            files.newLockOwner(),
                             limits.sharedLogBytes(),
-                            paths.keySet(),
-                            key -> files.open(Objects.requireNonNull(paths.get(key))),
+                            groupByKey.keySet(),
+                            key -> files.openMember(Objects.requireNonNull(groupByKey.get(key))),
                             clock::now);
-            return new HostStorage(directory, files, catalogDisk, catalog, log, limits.storage());
+            return new HostStorage(files, catalogDisk, catalog, log, limits.storage());
         } catch (IOException | RuntimeException failure) {
             try (catalogDisk) {
                 throw failure;
             }
+        }
+    }
+
+    private static void repairEntry(
+            HostFiles files, HostSettings settings, GroupCatalog catalog, long group) {
+        if (!catalog.isUnreadable(group)) {
+            return;
+        }
+        try {
+            CatalogEntry copy = EntryCopy.find(files, settings, catalog.get(group));
+            if (copy != null) {
+                catalog.repair(copy);
+                LOG.log(
+                        Level.WARNING,
+                        "group "
+                                + group
+                                + ": its catalog entry was damaged, and is repaired from the"
+                                + " replica's files");
+            }
+        } catch (IOException failure) {
+            LOG.log(Level.WARNING, "group " + group + ": cannot repair its catalog entry", failure);
         }
     }
 
@@ -83,7 +91,7 @@ public record HostStorage(
         if (catalog.hasTombstone(group)) {
             log.discard(entry.key());
         }
-        directory.deleteReplica(group);
+        files.deleteReplica(group);
     }
 
     @Override

@@ -11,7 +11,9 @@ import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.Reason;
+import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.node.internal.disk.DiskErrors;
+import io.jangada.raft.ServerId;
 import io.jangada.transport.Addresses;
 
 import org.jspecify.annotations.Nullable;
@@ -21,7 +23,6 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,6 +66,7 @@ public final class HostedReplicas<R> {
     private final Set<Long> awaitingRoom = ConcurrentHashMap.newKeySet();
 
     private final AtomicLong changes = new AtomicLong();
+    private final LeaderlessReplicas leaderless;
 
     HostedReplicas(
             HostStorage storage,
@@ -78,20 +80,18 @@ public final class HostedReplicas<R> {
         this.tasks = tasks;
         this.gate = gate;
         this.readmissions = readmissions;
+        this.leaderless = new LeaderlessReplicas(opener::log);
     }
 
     /** Runs {@code onQueued} once every later step would wait for its group to be open. */
-    void openAll(Runnable onQueued) {
+    void openAll(Executor threads, Runnable onQueued) {
         List<CompletableFuture<?>> opened = new ArrayList<>();
         // All hosts take the same order, so that a group's replicas start at about the same time.
-        for (CatalogEntry entry :
-                catalog.replicas().stream()
-                        .sorted(Comparator.comparingLong(CatalogEntry::group))
-                        .toList()) {
+        for (CatalogEntry entry : catalog.replicas()) {
             long group = entry.group();
             if (entry.isLive()) {
                 failures.put(group, "its factory or its recovery has not returned yet");
-                opened.add(submit(group, () -> open(group)));
+                opened.add(tasks.submit(group, whileOpen(() -> open(group)), threads));
             } else {
                 failures.put(group, whyNotLive(entry));
                 opener.log(group).log(Level.WARNING, whyNotLive(entry));
@@ -107,7 +107,8 @@ public final class HostedReplicas<R> {
         }
         return entry.hasRecord()
                 ? "its creation, move or restore is unfinished; repeat that call"
-                : "its catalog entry is damaged; replace the replica with addReplica";
+                : "its catalog entry is damaged; replace the replica with addReplica, or remove it"
+                        + " with removeReplica";
     }
 
     public void requireLive(long group) {
@@ -121,12 +122,14 @@ public final class HostedReplicas<R> {
         if (tasks.isFull()) {
             return CompletableFuture.failedFuture(RaftExceptions.of(Reason.BUSY));
         }
-        return tasks.submit(
-                group,
-                () -> {
-                    requireHostOpen();
-                    return step.call();
-                });
+        return tasks.submit(group, whileOpen(step));
+    }
+
+    private <T> Callable<T> whileOpen(Callable<T> step) {
+        return () -> {
+            requireHostOpen();
+            return step.call();
+        };
     }
 
     private void requireHostOpen() {
@@ -137,10 +140,12 @@ public final class HostedReplicas<R> {
     }
 
     /** Carries out the part of a request that changes this host. */
-    Response execute(HostRequest.Step step, CatalogEntry entry) throws IOException {
+    Response execute(HostRequest request) throws IOException {
+        HostRequest.Step step = request.step();
+        CatalogEntry entry = request.entry();
         long group = entry.group();
         switch (step) {
-            case DESCRIBE, AWAIT_READY, READMIT, MOVE -> {}
+            case DESCRIBE, AWAIT_READY, READMIT, MOVE, CONFIRM_REMOVAL, LIST, RELOCATE -> {}
             case CHECK -> check(entry);
             case RESERVE -> {
                 check(entry);
@@ -153,7 +158,11 @@ public final class HostedReplicas<R> {
             }
 
             case REMOVE -> {
-                catalog.remove(entry);
+                catalog.remove(
+                        entry,
+                        request.from().isEmpty()
+                                ? CatalogEntry.State.REMOVED
+                                : CatalogEntry.State.STALE);
                 deleteUnlisted(group);
             }
             case DELETE -> {
@@ -161,21 +170,27 @@ public final class HostedReplicas<R> {
                 deleteUnlisted(group);
             }
         }
-        Response response = new Response(inspect(group), isRunning(group), codecName(step, entry));
+        Response response =
+                new Response(
+                        inspect(group),
+                        isRunning(group),
+                        hasLeader(group),
+                        codecOf(step, entry),
+                        List.of());
         // A replica that closes with its host must not be taken for a failed one.
         requireHostOpen();
         return response;
     }
 
     /** A check asks the factory, unless a machine is open or the replica will have no peer. */
-    private String codecName(HostRequest.Step step, CatalogEntry wanted) throws IOException {
+    private CodecSupport codecOf(HostRequest.Step step, CatalogEntry wanted) throws IOException {
         long group = wanted.group();
         boolean hasPeers = wanted.record().isJoined() || wanted.hosts().size() > 1;
         if (step == HostRequest.Step.CHECK && hasPeers && whenReleased(group).isDone()) {
-            return opener.probeCodec(wanted, storage.directory().probe(group));
+            return opener.probeCodec(wanted, storage.files().probe(group));
         }
         RaftNode<R> node = nodes.get(group);
-        return node == null ? "" : RunningMember.of(node).codecName();
+        return node == null ? CodecSupport.UNKNOWN : RunningMember.of(node).codecs().own();
     }
 
     private void check(CatalogEntry wanted) throws IOException {
@@ -214,16 +229,44 @@ public final class HostedReplicas<R> {
     }
 
     private CatalogEntry describe(long group) {
-        RaftNode<R> node = nodes.get(group);
+        return withLatestMembers(catalog.get(group));
+    }
+
+    CatalogEntry withLatestMembers(CatalogEntry entry) {
+        RaftNode<R> node = nodes.get(entry.group());
         Addresses members =
                 node == null ? Addresses.NONE : Memberships.addressesOf(node.node().members());
-        CatalogEntry entry = catalog.get(group);
         return members.urls().isEmpty() ? entry : entry.withMembers(members);
     }
 
     private boolean isRunning(long group) {
         RaftNode<R> node = nodes.get(group);
         return node != null && RunningMember.of(node).stopReason() == null;
+    }
+
+    boolean hasLeader(long group) {
+        RaftNode<R> node = nodes.get(group);
+        return node != null && ReplicaHealth.hasLeader(node);
+    }
+
+    /** Deletes a replica that is out of touch with its group, unless another has replaced it. */
+    CompletableFuture<Void> removeStale(CatalogEntry seen) {
+        long group = seen.group();
+        return submit(
+                        group,
+                        () -> {
+                            catalog.remove(seen, CatalogEntry.State.STALE);
+                            deleteUnlisted(group);
+                            return catalog.hasTombstone(group);
+                        })
+                .thenAccept(removed -> {
+                    if (removed) {
+                        opener.log(group).log(
+                                Level.WARNING,
+                                "removed the replica of this host, which was out of touch with the"
+                                        + " group");
+                    }
+                });
     }
 
     /** Starts a replica, unless it is running. */
@@ -326,6 +369,7 @@ public final class HostedReplicas<R> {
             } finally {
                 nodes.remove(group);
                 failures.remove(group);
+                leaderless.forget(group);
             }
         }
     }
@@ -338,12 +382,18 @@ public final class HostedReplicas<R> {
         }
         storeHosts(group);
         if (RunningMember.of(node).isRemoved()) {
-            catalog.remove(describe(group));
+            // A replica that was in touch has seen its removal begin.
+            boolean wasAbsent =
+                    !node.node().hasCaughtUp()
+                            || node.node().members().voters().contains(new ServerId(node.id()));
+            catalog.remove(
+                    describe(group),
+                    wasAbsent ? CatalogEntry.State.STALE : CatalogEntry.State.REMOVED);
             deleteUnlisted(group);
         } else if (RunningMember.of(node).hasFailed()) {
             stop(group, "has failed");
         } else if (opener.leadership().isDraining()) {
-            var unused = HostLeadership.handOver(group, node, gate);
+            var unused = opener.leadership().handOver(group, node, gate);
         }
         return true;
     }
@@ -395,6 +445,14 @@ public final class HostedReplicas<R> {
         return changes.get();
     }
 
+    LeaderlessReplicas leaderless() {
+        return leaderless;
+    }
+
+    List<CatalogEntry> entries() {
+        return catalog.replicas();
+    }
+
     public Map<Long, RaftNode<R>> nodes() {
         return Collections.unmodifiableMap(nodes);
     }
@@ -429,6 +487,11 @@ public final class HostedReplicas<R> {
         SortedMap<Long, String> all = new TreeMap<>(failures);
         nodes.forEach((group, node) -> {
             String reason = RunningMember.of(node).stopReason();
+            if (reason == null
+                    && leaderless.suspicion(group) != null
+                    && !ReplicaHealth.hasLeader(node)) {
+                reason = leaderless.suspicion(group);
+            }
             if (reason != null
                     && !RunningMember.of(node).isRemoved()
                     && !catalog.hasTombstone(group)) {

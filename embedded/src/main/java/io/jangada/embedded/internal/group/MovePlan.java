@@ -34,17 +34,45 @@ record MovePlan(long group, Members seen, String from, String to) {
         return memberAt(seen, to);
     }
 
-    private static @Nullable ServerId memberAt(Members members, String url) {
+    static @Nullable ServerId memberAt(Members members, String url) {
         long id = ReplicaMove.memberAt(Memberships.addressesOf(members), url);
         return id == 0 ? null : new ServerId(id);
     }
 
-    private static long slotOf(ServerId member) {
+    static long slotOf(ServerId member) {
         return member.value() & (SLOTS - 1);
     }
 
     private static List<ServerId> inSlot(Members members, long slot) {
         return members.all().stream().filter(member -> slotOf(member) == slot).toList();
+    }
+
+    /** Whether the target's member already voted, and the source had left. */
+    boolean isComplete() {
+        ServerId listed = listed();
+        return source() == null && listed != null && seen.isVoter(listed);
+    }
+
+    /** Returns the target of an unfinished move, or else the first that has no member. */
+    static String chooseTarget(long group, Members members, String from, List<String> targets) {
+        long slot = slotOf(Objects.requireNonNull(memberAt(members, from)));
+        String free = null;
+        for (String target : targets) {
+            ServerId listed = memberAt(members, target);
+            if (listed != null && slotOf(listed) == slot) {
+                return target;
+            }
+            if (listed == null && free == null) {
+                free = target;
+            }
+        }
+        if (free == null) {
+            throw GroupCoordinator.invalid(
+                    group,
+                    "already has a replica on each of the hosts %s; name another target"
+                            .formatted(PeerUrls.toAddresses(targets)));
+        }
+        return free;
     }
 
     /** Throws unless the move can begin, or continues an earlier one. */
@@ -116,6 +144,11 @@ record MovePlan(long group, Members seen, String from, String to) {
     /** The precondition of the removal of a new target that has failed to start. */
     void requireRevocable(ServerId target, Members current) {
         require(listed() == null && !current.isVoter(target));
+    }
+
+    /** The precondition of the removal of a new voter, which only restores what the move found. */
+    void requireUnchangedWithout(ServerId target, Members current) {
+        require(listed() == null && current.without(target).voters().equals(seen.voters()));
     }
 
     private void require(boolean unchanged) {

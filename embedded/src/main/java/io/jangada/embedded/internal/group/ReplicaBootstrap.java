@@ -67,6 +67,10 @@ record ReplicaBootstrap(
             throw directory.refusal(
                     "it belongs to a DurableStateMachine, but this state machine is none");
         }
+        directory.copyEntry(
+                storage.journal().disk(),
+                stored.withClusterId(storage.identity().clusterId()),
+                log);
         directory.syncIfNew();
         storage.warnings().forEach(warning -> log.log(Level.WARNING, warning));
     }

@@ -3,15 +3,15 @@ package io.jangada.embedded.internal.group;
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.node.internal.advice.Wording;
+import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
-import io.jangada.node.storage.ReadOnlyDisk;
 import io.jangada.node.storage.Recovery;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -38,7 +38,7 @@ public final class ReplicaDirectory extends LibraryDirectory {
     }
 
     ReplicaDirectory(HostStorage storage, long group, Executor writeExecutor) {
-        super(storage.directory().replica(group));
+        super(storage.files().replica(group));
         this.storage = storage;
         this.group = group;
         this.writeExecutor = writeExecutor;
@@ -66,7 +66,7 @@ public final class ReplicaDirectory extends LibraryDirectory {
     @Override
     public ClusterRecord readRecord() throws IOException {
         CatalogEntry entry = storage.catalog().get(group);
-        if (entry.isLive() && !hasIdentity()) {
+        if (entry.isLive() && !storage.files().hasMemberFile(group, "identity")) {
             throw refusal("the replica's files are lost; replace it with addReplica");
         }
         return entry.record();
@@ -86,7 +86,7 @@ public final class ReplicaDirectory extends LibraryDirectory {
 
     @Override
     public Disk openMemberDisk() throws IOException {
-        Disk files = storage.files().open(path.resolve(MEMBER));
+        Disk files = storage.files().openMember(group);
         if (isNew) {
             unsynced = new DeferredSyncDisk(files);
             files = unsynced;
@@ -102,9 +102,19 @@ public final class ReplicaDirectory extends LibraryDirectory {
     public void clearIfNew() throws IOException {
         isNew =
                 storage.catalog().get(group).state() == CatalogEntry.State.RESERVED
-                        && Files.notExists(path.resolve(BOOTS));
+                        && !storage.files().hasMemberFile(group, BootFile.FILE);
         if (isNew) {
             storage.deleteFiles(group);
+        }
+    }
+
+    /** Keeps the {@link EntryCopy} current. The replica can run without one, as on a full disk. */
+    void copyEntry(Disk member, ClusterRecord record, System.Logger log) {
+        CatalogEntry entry = storage.catalog().get(group);
+        try {
+            EntryCopy.update(member, entry.with(entry.state(), record));
+        } catch (IOException failure) {
+            log.log(Level.WARNING, "cannot copy its catalog entry", failure);
         }
     }
 
@@ -158,8 +168,7 @@ public final class ReplicaDirectory extends LibraryDirectory {
      */
     public long readClusterId() {
         CatalogEntry entry = storage.catalog().get(group);
-        Path member = path.resolve(MEMBER);
-        try (Disk disk = ReadOnlyDisk.open(member, (file, bytes) -> {})) {
+        try (Disk disk = storage.files().readMember(group)) {
             return Recovery.readIdentity(disk).clusterId();
         } catch (IOException unreadable) {
             return entry.record().clusterId();

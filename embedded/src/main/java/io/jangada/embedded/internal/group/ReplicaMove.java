@@ -1,6 +1,6 @@
 package io.jangada.embedded.internal.group;
 
-import io.jangada.embedded.Membership;
+import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.group.HostRequest.Response;
@@ -9,15 +9,18 @@ import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.embedded.internal.membership.MembershipChange;
-import io.jangada.node.Chance;
+import io.jangada.node.internal.codec.CodecSupport;
+import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Addresses;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 
 /**
  * Gives one host a working voter, and then removes the member on another, as a {@link MovePlan}
@@ -33,11 +36,37 @@ public record ReplicaMove(
      * The membership is read first: a voter that it lists was started before the target responds.
      */
     public CompletableFuture<Void> run() {
-        return node.awaitReady(RunningMember.of(node).requestTimeout())
+        return awaitReady().thenCompose(ready -> begin(node.node().members()));
+    }
+
+    private CompletableFuture<Void> awaitReady() {
+        return node.awaitReady(RunningMember.of(node).requestTimeout());
+    }
+
+    private CompletableFuture<Void> begin(Members members) {
+        MovePlan plan = new MovePlan(own.group(), members, from, to);
+        plan.requirePossible();
+        return calls.describe(to, own.group()).thenCompose(target -> run(plan, target));
+    }
+
+    /**
+     * Like {@link #run}, with the first of the targets in {@code to} that fits. A group without a
+     * member on {@code from} stays as it is. If that host is the target, it gets a working voter.
+     */
+    CompletableFuture<Void> relocate() {
+        return awaitReady()
                 .thenCompose(ready -> {
-                    MovePlan plan = new MovePlan(own.group(), node.node().members(), from, to);
-                    plan.requirePossible();
-                    return calls.describe(to, own.group()).thenCompose(target -> run(plan, target));
+                    Members members = node.node().members();
+                    if (MovePlan.memberAt(members, from) == null) {
+                        return deleteRemoved(from, null).thenAccept(deleted -> {});
+                    }
+                    if (to.equals(from)) {
+                        return new ReplicaMove(calls, node, own, "", to).begin(members);
+                    }
+                    String target =
+                            MovePlan.chooseTarget(
+                                    own.group(), members, from, List.of(to.split(" ", -1)));
+                    return new ReplicaMove(calls, node, own, from, target).begin(members);
                 });
     }
 
@@ -51,14 +80,17 @@ public record ReplicaMove(
         }
         ServerId present = entry.record().memberId();
         if (target.running() && present.equals(plan.listed())) {
-            requireSameCodec(target);
+            if (!plan.isComplete()) {
+                requireFit(target.codec());
+            }
             return GroupCoordinator.withEffect(finish(plan, present));
         }
-        MembershipChange.Join join = plan.newJoin(Chance.system()::bits);
+        MembershipChange.Join join =
+                plan.newJoin(calls.gate().environment().clock().newChance()::bits);
         ServerId id = join.id();
         CatalogEntry wanted = CatalogEntry.wanted(own.group(), entry.key(), recordOf(id, plan));
         return calls.call(to, Step.CHECK, wanted)
-                .thenAccept(this::requireSameCodec)
+                .thenAccept(checked -> requireFit(checked.codec()))
                 .thenCompose(checked ->
                         RunningMember.of(node)
                                 .changeIf(join, current -> plan.requireJoinable(id, current)))
@@ -68,11 +100,8 @@ public record ReplicaMove(
                                         .thenCompose(started -> finish(plan, id))));
     }
 
-    private void requireSameCodec(Response target) {
-        GroupCoordinator.requireOneCodec(
-                own.group(),
-                List.of(calls.settings().url(), to),
-                List.of(RunningMember.of(node).codecName(), target.codec()));
+    private void requireFit(CodecSupport target) {
+        CodecFit.require(own.group(), node, calls.settings().url(), to, target);
     }
 
     /** Returns the id of the member at {@code url}, or 0. */
@@ -107,22 +136,25 @@ public record ReplicaMove(
                 .thenCompose(removed -> calls.call(to, Step.RESERVE, wanted))
                 .thenCompose(reserved -> calls.call(to, Step.START, wanted))
                 .exceptionallyCompose(failure ->
-                        revoke(plan, wanted.record().memberId())
+                        revoke(wanted.record().memberId(), plan::requireRevocable)
                                 .thenCompose(revoked -> CompletableFuture.failedFuture(failure)));
     }
 
     /** If this fails too, the learner stays until the move is repeated. */
-    private CompletableFuture<Boolean> revoke(MovePlan plan, ServerId target) {
+    private CompletableFuture<Boolean> revoke(
+            ServerId target, BiConsumer<ServerId, Members> precondition) {
         return RunningMember.of(node)
                 .changeIf(
                         new MembershipChange.Remove(target),
-                        current -> plan.requireRevocable(target, current))
+                        current -> precondition.accept(target, current))
                 .thenCompose(removed -> deleteRemoved(to, target))
                 .handle((deleted, failure) -> failure == null);
     }
 
     private CompletableFuture<?> finish(MovePlan plan, ServerId target) {
-        CompletableFuture<Membership> promoted = node.promoteLearner(target.value());
+        CompletableFuture<Void> promoted =
+                node.promoteLearner(target.value())
+                        .thenCompose(voter -> recheckCodec(plan, target));
         ServerId source = plan.source();
         if (source == null) {
             return from.isEmpty()
@@ -136,6 +168,25 @@ public record ReplicaMove(
                                         new MembershipChange.Remove(source),
                                         current -> plan.requireVoter(target, current)))
                 .thenCompose(removed -> deleteRemoved(from, source));
+    }
+
+    /**
+     * A host of 0.6.0 tells the version of its codec only in the handshake. An additional voter
+     * that does not fit leaves again, while its source is still there.
+     */
+    private CompletableFuture<Void> recheckCodec(MovePlan plan, ServerId target) {
+        if (plan.isComplete() && target.equals(plan.listed())) {
+            return CompletableFuture.allOf();
+        }
+        try {
+            requireFit(
+                    Objects.requireNonNullElse(
+                            RunningMember.of(node).codecs().of(target), CodecSupport.UNKNOWN));
+            return CompletableFuture.allOf();
+        } catch (RaftException unfit) {
+            return revoke(target, plan::requireUnchangedWithout)
+                    .thenCompose(revoked -> CompletableFuture.failedFuture(unfit));
+        }
     }
 
     /** A leader can also remove itself, so a failure costs only a pause. */
@@ -160,8 +211,16 @@ public record ReplicaMove(
                                     ? entry.isOf(own.record().clusterId())
                                             && (id.equals(member) || node.node().isRemoved(id))
                                     : entry.hasReplica() && member != null;
+                    HostRequest removal =
+                            new HostRequest(
+                                    Step.REMOVE,
+                                    calls.settings().url(),
+                                    host,
+                                    entry,
+                                    member == null ? host : "",
+                                    "");
                     return removed
-                            ? calls.call(host, Step.REMOVE, entry).exceptionally(failure -> found)
+                            ? calls.call(removal).exceptionally(failure -> found)
                             : CompletableFuture.completedFuture(found);
                 });
     }

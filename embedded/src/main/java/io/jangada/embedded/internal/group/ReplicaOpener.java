@@ -11,11 +11,11 @@ import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.member.FacadeAccess;
 import io.jangada.embedded.internal.member.MemberSettings;
-import io.jangada.embedded.internal.member.ProposalSubmitter;
 import io.jangada.embedded.internal.member.ReplicaBuilder;
 import io.jangada.node.StateMachine;
+import io.jangada.node.internal.codec.CodecSupport;
+import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.transport.PeerTls;
-import io.jangada.transport.internal.mux.SharedSockets;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -29,7 +29,7 @@ record ReplicaOpener<R>(
         HostSettings settings,
         ReplicaFactory<R> factory,
         HostEnvironment environment,
-        SharedSockets sockets,
+        HostPlatform.Network network,
         CallbackExecutor callbacks,
         HostLeadership leadership,
         GroupLogs logs) {
@@ -59,7 +59,7 @@ record ReplicaOpener<R>(
                 new HostEnvironment(
                         new GroupScheduler(environment.clock(), group, logs),
                         environment.timer(),
-                        () -> sockets.forGroup(group));
+                        () -> network.forGroup(group));
         return builder.start(
                 member,
                 own,
@@ -101,10 +101,10 @@ record ReplicaOpener<R>(
     }
 
     /**
-     * Returns the codec name of a state machine that is discarded at once. It is empty if the
+     * Returns the codecs of a state machine that is discarded at once. They are unknown if the
      * factory fails, which the replica's start reports.
      */
-    String probeCodec(CatalogEntry wanted, Path scratch) throws IOException {
+    CodecSupport probeCodec(CatalogEntry wanted, Path scratch) throws IOException {
         long group = wanted.group();
         StateMachine<R> machine = null;
         try {
@@ -118,10 +118,10 @@ record ReplicaOpener<R>(
                                                     scratch)));
             builder.claim(config -> config); // Throws if another replica uses the builder.
             machine = builder.machine();
-            return ProposalSubmitter.codecNameOf(machine);
+            return NodeAccess.get().codecSupportOf(machine);
         } catch (Throwable failure) {
             log(group).log(Level.DEBUG, "cannot find out its codec", failure);
-            return "";
+            return CodecSupport.UNKNOWN;
         } finally {
             if (machine instanceof AutoCloseable closeable) {
                 close(group, closeable);

@@ -1,7 +1,6 @@
 package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.RaftNode;
-import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.member.RunningMember;
@@ -9,8 +8,6 @@ import io.jangada.node.internal.sharedlog.LostWrites;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -59,7 +56,7 @@ final class ReplicaReadmissions {
     }
 
     void onOpened(long group, RaftNode<?> node) {
-        if (!Files.exists(marker(group))) {
+        if (!storage.files().hasMemberFile(group, LostWrites.FILE)) {
             if (RunningMember.of(node).isRefused()) {
                 opener.log(group).log(
                         Level.WARNING, String.valueOf(RunningMember.of(node).stopReason()));
@@ -126,16 +123,9 @@ final class ReplicaReadmissions {
     private void finish(long group, RaftNode<?> node) {
         RunningMember.of(node).explainRefusal(null);
         try {
-            Files.deleteIfExists(marker(group));
+            storage.files().deleteMemberFile(group, LostWrites.FILE);
         } catch (IOException failure) {
-            opener.log(group).log(Level.WARNING, "cannot delete " + marker(group), failure);
+            opener.log(group).log(Level.WARNING, "cannot delete " + LostWrites.FILE, failure);
         }
-    }
-
-    private Path marker(long group) {
-        return new ReplicaDirectory(storage, group)
-                .path()
-                .resolve(DataDirectory.MEMBER)
-                .resolve(LostWrites.FILE);
     }
 }

@@ -6,6 +6,7 @@ import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.RaftNodeBuilder;
 import io.jangada.embedded.internal.PeerUrls;
+import io.jangada.embedded.internal.admin.BackupCheck;
 import io.jangada.embedded.internal.admin.LibraryRestore;
 import io.jangada.embedded.internal.admin.LibraryVerifier;
 import io.jangada.embedded.internal.admin.QuorumRecovery;
@@ -15,6 +16,7 @@ import io.jangada.embedded.internal.member.BlockingCall;
 import io.jangada.embedded.internal.member.MemberSettings;
 import io.jangada.embedded.internal.member.ReplicaBuilder;
 import io.jangada.embedded.internal.member.RunningMember;
+import io.jangada.raft.Bytes;
 import io.jangada.transport.Addresses;
 
 import java.io.IOException;
@@ -32,6 +34,13 @@ public record ReplicaTools<R>(
                 group,
                 "the verification",
                 directory -> call -> new LibraryVerifier(directory, null, call).report());
+    }
+
+    public Bytes readCommand(long group, long index) throws IOException {
+        return whileClosed(
+                group,
+                "reading the command",
+                directory -> call -> new LibraryVerifier(directory, null, call).readCommand(index));
     }
 
     public String forceNewGroup(long group, String clusterId, long memberId) throws IOException {
@@ -72,6 +81,22 @@ public record ReplicaTools<R>(
             // It is logged and among the failed groups. The caller needs the tool's result all the
             // more.
         }
+    }
+
+    /** Like {@link #restore}, but a group that was restored from this very backup stays. */
+    BackupInfo restoreOnce(long group, Addresses founders, Path file, RestoreSettings options)
+            throws IOException {
+        CatalogEntry present = storage.catalog().get(group);
+        if (present.isLive() || present.isRemoved()) {
+            BackupInfo backup = BackupCheck.of(file).requireSound();
+            if (present.isOf(options.clusterId(opener.settings().nameOf(group), backup))) {
+                if (present.isLive()) {
+                    replicas.open(group);
+                }
+                return backup;
+            }
+        }
+        return restore(group, founders, file, options);
     }
 
     public BackupInfo restore(long group, Addresses founders, Path file, RestoreSettings options)

@@ -7,6 +7,7 @@ import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.ReadOnlyDisk;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
@@ -19,6 +20,23 @@ public final class StoppedReplicaDirectory extends LibraryDirectory {
         super(host.replica(entry.group()));
         this.host = host;
         this.record = entry.record();
+    }
+
+    /** Opens {@code groups/ID} of a host as its replica, and any other path as a plain member's. */
+    public static LibraryDirectory openIfHosted(Path path) throws IOException {
+        Path replica = path.toAbsolutePath().normalize();
+        if (Files.isRegularFile(replica.resolve(HOST))) {
+            throw new IOException(
+                    "directory %s belongs to a RaftHost; name its subdirectory groups/ID"
+                            .formatted(path));
+        }
+        Path groups = replica.resolveSibling("");
+        String name = String.valueOf(replica.getFileName());
+        return groups.endsWith("groups")
+                        && Files.isRegularFile(groups.resolveSibling(HOST))
+                        && name.matches("[0-9]{1,19}")
+                ? open(groups.resolveSibling(""), Long.parseUnsignedLong(name))
+                : new LibraryDirectory(path);
     }
 
     public static StoppedReplicaDirectory open(Path path, long group) throws IOException {

@@ -125,7 +125,11 @@ public record ClusterRecord(
 
     /** The identity to check the storage against, with a new incarnation for an empty one. */
     public Identity expectedIdentity() {
-        return Identity.expected(clusterId, memberId, Chance.system().bits(), name);
+        return expectedIdentity(Chance.system());
+    }
+
+    Identity expectedIdentity(Chance chance) {
+        return Identity.expected(clusterId, memberId, chance.bits(), name);
     }
 
     /** The latest configuration in {@code storage}, or the initial one if it holds none. */

@@ -1,6 +1,5 @@
 package io.jangada.embedded.internal.host;
 
-import io.jangada.node.Chance;
 import io.jangada.node.Config;
 import io.jangada.node.Node;
 import io.jangada.node.StateMachine;
@@ -110,7 +109,7 @@ public final class Host<E extends Exception> implements Closeable {
             throws E, IOException {
         RecoveryPlan plan = application.planRecovery(own);
         try {
-            return plan.run(own);
+            return plan.run(own, environment.clock().newChance());
         } catch (IOException refused) {
             StartRefusal refusal = StartRefusedException.refusalOf(refused);
             E failure =
@@ -155,7 +154,7 @@ public final class Host<E extends Exception> implements Closeable {
                     BootGuard.open(
                             recovered.journal().disk(),
                             recovered.identity(),
-                            Chance.system()::bits,
+                            environment.clock().newChance()::bits,
                             environment.clock()::now);
             GuardWording.set(guard, directory.wording());
             guard.setWriteExecutor(directory.writeExecutor());

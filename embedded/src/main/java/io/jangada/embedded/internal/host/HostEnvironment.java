@@ -32,6 +32,11 @@ public record HostEnvironment(
     public interface Timer {
         Future<?> schedule(Runnable task, long delay, TimeUnit unit);
 
+        /** Blocks until {@code event} completes. A simulation runs its other tasks meanwhile. */
+        default void join(CompletableFuture<?> event) {
+            event.join();
+        }
+
         /** Runs the task on an event loop. It can be cancelled until the loop begins it. */
         default Future<?> scheduleOn(
                 ScheduledExecutorService loop, Runnable task, long delay, TimeUnit unit) {
@@ -89,7 +94,7 @@ public record HostEnvironment(
         if (!event.isDone()) {
             CompletableFuture<Void> wait = event.copy();
             scheduleUnlessDone(wait, timeoutNanos, () -> wait.complete(null));
-            wait.join();
+            timer.join(wait);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.jangada.embedded.internal.host;
 
+import io.jangada.node.Chance;
 import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
@@ -29,10 +30,10 @@ public record RecoveryPlan(
      *
      * @throws IOException if recovery refuses; see {@link StartRefusedException#refusalOf}
      */
-    public Opening.Recovered run(ClusterRecord record) throws IOException {
+    public Opening.Recovered run(ClusterRecord record, Chance chance) throws IOException {
         return Recovery.openOrThrow(
                 disk,
-                record.expectedIdentity(),
+                record.expectedIdentity(chance),
                 record.isOnlyMember(),
                 limits,
                 forced,

@@ -4,11 +4,13 @@ import io.jangada.embedded.BackupInfo;
 import io.jangada.embedded.DirectoryReport;
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.GroupReplica;
+import io.jangada.embedded.HostStatus;
 import io.jangada.embedded.Membership;
 import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.RaftNodeBuilder;
 import io.jangada.embedded.RaftOutcome;
+import io.jangada.embedded.internal.HostSummary;
 import io.jangada.embedded.internal.backup.BackupSummary;
 import io.jangada.embedded.internal.backup.NodeBackupHeader;
 import io.jangada.embedded.internal.offline.VerifiedDirectory;
@@ -64,6 +66,8 @@ public abstract class FacadeAccess {
             VerifiedDirectory verified, boolean snapshotLoaded);
 
     public abstract GroupReplica newGroupReplica(long group, long memberId, Path directory);
+
+    public abstract HostStatus newHostStatus(HostSummary summary);
 
     public abstract <R> RunningMember<R> memberOf(RaftNode<R> node);
 

@@ -20,20 +20,13 @@ import java.util.function.Function;
 public final class ProposalSubmitter<R> {
     private final Node<R> node;
 
+    /** Empty unless the state machine is typed. */
     private final String codecName;
 
     ProposalSubmitter(Node<R> node, StateMachine<R> machine) {
         this.node = node;
-        this.codecName = codecNameOf(machine);
-    }
-
-    /** Empty unless the state machine is typed. */
-    public static String codecNameOf(StateMachine<?> machine) {
-        return machine instanceof TypedStateMachine<?, ?> typed ? typed.commandCodec().name() : "";
-    }
-
-    String codecName() {
-        return codecName;
+        this.codecName =
+                machine instanceof TypedStateMachine<?, ?> typed ? typed.commandCodec().name() : "";
     }
 
     public CompletableFuture<RaftOutcome<R>> propose(Bytes command) {

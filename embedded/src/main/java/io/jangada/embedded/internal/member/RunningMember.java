@@ -14,6 +14,8 @@ import io.jangada.node.Node;
 import io.jangada.node.StateMachine;
 import io.jangada.node.boot.BootGuard;
 import io.jangada.node.internal.advice.Advice;
+import io.jangada.node.internal.codec.PeerCodecs;
+import io.jangada.node.internal.thread.NodeAccess;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.GrpcTransport;
@@ -37,6 +39,7 @@ public final class RunningMember<R> {
     private final ServerId self;
     private final MemberSettings settings;
     private final Host<?> host;
+    private final StateMachine<R> machine;
     private final BootGuard bootGuard;
     private volatile @Nullable String refusalReason;
     private final CallbackExecutor callbacks;
@@ -68,6 +71,7 @@ public final class RunningMember<R> {
         this.self = config.self();
         this.settings = settings;
         this.host = host;
+        this.machine = machine;
         this.bootGuard = host.bootGuard();
         this.callbacks =
                 settings.executor() instanceof CallbackExecutor shared
@@ -165,8 +169,12 @@ public final class RunningMember<R> {
                 + (urls.isEmpty() ? "" : " at " + PeerUrls.toAddress(urls.getFirst()));
     }
 
-    public String codecName() {
-        return proposals.codecName();
+    public PeerCodecs codecs() {
+        return NodeAccess.get().codecsOf(node);
+    }
+
+    public StateMachine<R> machine() {
+        return machine;
     }
 
     public GrpcTransport transport() {

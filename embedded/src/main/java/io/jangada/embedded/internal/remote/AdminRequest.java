@@ -16,7 +16,13 @@ import java.util.List;
  * @param group {@link ClientRequest#NO_GROUP} if none is named
  */
 public record AdminRequest(Kind kind, String cluster, long group, List<String> arguments) {
-    private static final int BYTES_MAX = 4 << 10;
+    /**
+     * The only argument of a command that destroys data. Without it, the member only shows what.
+     */
+    public static final String CONFIRMED = "yes";
+
+    /** Room for 64 pairs of addresses. */
+    private static final int BYTES_MAX = 64 << 10;
 
     /** The names travel on the wire. */
     public enum Kind {
@@ -36,10 +42,41 @@ public record AdminRequest(Kind kind, String cluster, long group, List<String> a
         ADD_REPLICA,
         DRAIN,
         VERIFY,
-        CAN_STOP;
+        CAN_STOP,
+        END_DRAIN,
+        HOST_STATUS,
+        EVACUATE,
+        REFILL,
+        RESTORE_HOST,
+        CREATE_GROUP,
+        REOPEN_GROUP,
+        DELETE_GROUP,
+        REMOVE_REPLICA,
+        FORCE_GROUP;
 
         public boolean onlyReports() {
-            return this == GROUPS || this == STATUS || this == MEMBERS;
+            return this == GROUPS || this == STATUS || this == MEMBERS || this == HOST_STATUS;
+        }
+
+        public boolean needsGroup() {
+            return switch (this) {
+                case MOVE,
+                        ADD_REPLICA,
+                        CREATE_GROUP,
+                        REOPEN_GROUP,
+                        DELETE_GROUP,
+                        REMOVE_REPLICA,
+                        FORCE_GROUP ->
+                        true;
+                default -> false;
+            };
+        }
+
+        public boolean isForAllGroups() {
+            return switch (this) {
+                case GROUPS, DRAIN, END_DRAIN, HOST_STATUS, EVACUATE, REFILL, RESTORE_HOST -> true;
+                default -> false;
+            };
         }
     }
 

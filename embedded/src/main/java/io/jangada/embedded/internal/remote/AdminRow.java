@@ -5,6 +5,8 @@ import io.jangada.raft.Malformed;
 import io.jangada.transport.internal.codec.ProtoReader;
 import io.jangada.transport.internal.codec.ProtoWriter;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Iterator;
@@ -22,6 +24,19 @@ public final class AdminRow {
 
     public static AdminRow ofStopCheck(boolean allowed, Object report) {
         return new AdminRow().with("canStop", allowed).with("report", report);
+    }
+
+    public static AdminRow ofReport(String report) {
+        return new AdminRow().with("report", report);
+    }
+
+    /** {@code failure} is null if the job has succeeded for the group. */
+    public static AdminRow ofProgress(long group, @Nullable String failure, int done, int total) {
+        return new AdminRow()
+                .with("done", done)
+                .with("total", total)
+                .with("group", group)
+                .with("result", failure == null ? "ok" : "failed: " + failure);
     }
 
     public AdminRow with(String column, Object value) {

@@ -18,6 +18,9 @@ public record CodecSupport(String name, int version, boolean sessions) {
 
     public static final int VERSION_MAX = 999_999_999;
 
+    /** Stands for a state machine of which nothing is known. It fits every cluster. */
+    public static final CodecSupport UNKNOWN = new CodecSupport("", VERSION_MAX, true);
+
     private static final Pattern TEXT =
             Pattern.compile("([\\w.-]{0,64}),([1-9][0-9]{0,8}),([01])(?:,.*)?");
 

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,8 +33,10 @@ public final class PeerCodecs {
     /** The names of the codecs for which peers were last refused. */
     private final Map<ServerId, String> conflicts = new ConcurrentSkipListMap<>();
 
-    /** The highest version that needs no check. It is unlimited unless the transport advertises. */
-    private final AtomicInteger admitted = new AtomicInteger(CodecSupport.VERSION_MAX);
+    /** The highest version that this member has proposed. */
+    private final AtomicInteger admitted = new AtomicInteger(1);
+
+    private volatile boolean expectsAdvertisements;
 
     public PeerCodecs(ServerId self, CodecSupport own, Supplier<Members> members) {
         this.self = self;
@@ -49,7 +50,7 @@ public final class PeerCodecs {
 
     /** Called at the start of a transport that reports the peers' codecs. */
     public void expectAdvertisements() {
-        admitted.set(1);
+        expectsAdvertisements = true;
     }
 
     public void onAdvertised(ServerId peer, CodecSupport support) {
@@ -79,42 +80,62 @@ public final class PeerCodecs {
         return null;
     }
 
+    /** Returns null for a member that has not connected since the start. */
+    public @Nullable CodecSupport of(ServerId member) {
+        return member.equals(self) ? own : advertised.get(member);
+    }
+
     /**
-     * Returns whether a command of this version may be proposed, which is once most voters are
-     * known to read it. It then stays so, or one downgraded member would hold up the others.
+     * Returns whether a command of this version may be proposed, which is while most voters are
+     * known to read it. A member that is known not to read it prevents only the first such command,
+     * or one downgraded member would hold up the others.
      *
-     * @throws IllegalArgumentException if a member is known not to read it
+     * @throws IllegalArgumentException if such a member prevents the command
      */
     public boolean admit(int version) {
-        if (version <= admitted.get()) {
+        if (version == 1 || !expectsAdvertisements) {
             return true;
         }
         Members current = members.get();
-        Set<ServerId> readers = new TreeSet<>();
-        for (ServerId member : current.all()) {
-            CodecSupport support = member.equals(self) ? own : advertised.get(member);
-            if (support == null) {
-                continue;
-            }
-            if (support.version() < version) {
-                throw new IllegalArgumentException(
-                        ("the command needs version %d of the codec \"%s\", but member %d has"
-                                        + " version %d; upgrade or remove that member first")
-                                .formatted(version, own.name(), member.value(), support.version()));
-            }
-            readers.add(member);
+        ServerId older = findOlder(current, version);
+        boolean admittedBefore = version <= admitted.get();
+        if (older == null && admittedBefore) {
+            return true;
         }
         boolean majority =
-                isMajority(readers, current.voters())
-                        && (!current.isJoint() || isMajority(readers, current.outgoing()));
+                isMajority(current.voters(), version)
+                        && (!current.isJoint() || isMajority(current.outgoing(), version));
+        if (older != null && !(admittedBefore && majority)) {
+            throw new IllegalArgumentException(
+                    ("the command needs version %d of the codec \"%s\", but member %d has"
+                                    + " version %d; upgrade or remove that member first")
+                            .formatted(version, own.name(), older.value(), versionOf(older)));
+        }
         if (majority) {
             admitted.accumulateAndGet(version, Math::max);
         }
         return majority;
     }
 
-    private static boolean isMajority(Set<ServerId> readers, Set<ServerId> voters) {
-        return voters.stream().filter(readers::contains).count() > voters.size() / 2;
+    /** Returns 0 if it is unknown. */
+    private int versionOf(ServerId member) {
+        CodecSupport support = of(member);
+        return support == null ? 0 : support.version();
+    }
+
+    private @Nullable ServerId findOlder(Members current, int version) {
+        for (ServerId member : current.all()) {
+            int known = versionOf(member);
+            if (known != 0 && known < version) {
+                return member;
+            }
+        }
+        return null;
+    }
+
+    private boolean isMajority(Set<ServerId> voters, int version) {
+        return voters.stream().filter(voter -> versionOf(voter) >= version).count()
+                > voters.size() / 2;
     }
 
     /** Whether a member is known to have no result codec, so that a session would stop it. */

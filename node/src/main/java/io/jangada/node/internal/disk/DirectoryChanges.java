@@ -48,6 +48,13 @@ public final class DirectoryChanges {
         }
     }
 
+    /** Fsyncs the changes of an earlier process. */
+    public static void sync(Disk disk) throws IOException {
+        synchronized (disk) {
+            disk.forceDirectory();
+        }
+    }
+
     /** Fsyncs changes whose loss recovery tolerates, so a full disk is no failure. */
     public static void syncIfRoom(Disk disk) throws IOException {
         synchronized (disk) {

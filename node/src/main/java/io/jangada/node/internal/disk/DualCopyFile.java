@@ -12,8 +12,9 @@ import java.io.IOException;
  *
  * @param best the valid copy with the higher sequence number, or null if neither is valid
  * @param hasCorruptCopy whether a copy is invalid, after a torn write or a disk fault
+ * @param isInSync whether both copies are from the same write, whose first one is then durable
  */
-public record DualCopyFile(@Nullable MetadataBlock best, boolean hasCorruptCopy) {
+public record DualCopyFile(@Nullable MetadataBlock best, boolean hasCorruptCopy, boolean isInSync) {
     public static final int BYTES = 2 * MetadataBlock.BYTES;
 
     public static DualCopyFile read(Disk disk, String file, MetadataBlock.Kind kind)
@@ -21,9 +22,12 @@ public record DualCopyFile(@Nullable MetadataBlock best, boolean hasCorruptCopy)
         MetadataBlock first = MetadataBlock.read(disk, file, kind, 0);
         MetadataBlock second = MetadataBlock.read(disk, file, kind, 1);
         if (first == null || second == null) {
-            return new DualCopyFile(first == null ? second : first, true);
+            return new DualCopyFile(first == null ? second : first, true, false);
         }
-        return new DualCopyFile(first.sequence() >= second.sequence() ? first : second, false);
+        return new DualCopyFile(
+                first.sequence() >= second.sequence() ? first : second,
+                false,
+                first.sequence() == second.sequence());
     }
 
     /** Creates the file under a temporary name, renames it, and fsyncs the directory. */

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.BitSet;
 
 /**
@@ -27,6 +28,8 @@ public final class FileWindow {
     private ByteBuffer buffer = ByteBuffer.allocate(0);
     private int start;
     private long bytesRead;
+    private int holeStart;
+    private int holeEnd;
 
     /** Covers the first {@code bytesMax} bytes of the file, or all of it if it is shorter. */
     public FileWindow(Disk disk, String file, int bytesMax) throws IOException {
@@ -53,6 +56,13 @@ public final class FileWindow {
         } catch (IOException unreadable) {
             return null;
         }
+    }
+
+    /** Takes the bytes between two offsets for zeros, and never reads them. */
+    public FileWindow withHole(int from, int to) {
+        holeStart = from;
+        holeEnd = to;
+        return this;
     }
 
     public long bytesRead() {
@@ -87,13 +97,22 @@ public final class FileWindow {
         start = offset;
         bytesRead += length;
         buffer.clear().limit(length);
-        if (!read(offset, length)) {
+        int end = offset + length;
+        int zerosFrom = Math.clamp(holeStart, offset, end);
+        int zerosTo = Math.clamp(holeEnd, zerosFrom, end);
+        Arrays.fill(buffer.array(), zerosFrom - offset, zerosTo - offset, (byte) 0);
+        readOrZero(offset, zerosFrom - offset);
+        readOrZero(zerosTo, end - zerosTo);
+    }
+
+    private void readOrZero(int offset, int length) {
+        if (length > 0 && !read(offset, length)) {
             int end;
             for (int at = offset; at < offset + length; at = end) {
                 end = Math.min(offset + length, (at / FileLayout.BLOCK + 1) * FileLayout.BLOCK);
                 if (!read(at, end - at)) {
                     unreadable.set(at / FileLayout.BLOCK);
-                    buffer.put(at - offset, new byte[end - at]);
+                    buffer.put(at - start, new byte[end - at]);
                 }
             }
         }

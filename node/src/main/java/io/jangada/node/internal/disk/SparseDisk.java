@@ -1,5 +1,6 @@
 package io.jangada.node.internal.disk;
 
+import io.jangada.client.Operation;
 import io.jangada.node.storage.Disk;
 
 import org.jspecify.annotations.Nullable;
@@ -8,7 +9,8 @@ import java.io.IOException;
 
 /**
  * A disk that does not allocate a file's blocks when it creates the file. A new segment then says
- * nothing about the free space, so the journal asks. These methods make no system call.
+ * nothing about the free space, so the journal asks. A shared log makes its submitted writes
+ * durable, and completes them in the files after a crash. Only {@link #writeAndWait} blocks.
  */
 public interface SparseDisk extends Disk {
     /** Whether the member should report a full disk. Its queued appends may still fit. */
@@ -22,6 +24,18 @@ public interface SparseDisk extends Disk {
 
     /** Sets what runs, on any thread, when appends need wait no longer. It must not block. */
     void setRoomSignal(Runnable signal);
+
+    /** The disk space that one journal's log may take before it crowds the others out. */
+    long logShareBytes();
+
+    /** Whether {@link #writeAndWait} may be called. */
+    boolean canWait();
+
+    /**
+     * Like {@link #submit}, but blocks until the write is durable, which takes no fsync of its own.
+     * After a failure the write may still take effect, before any later one.
+     */
+    void writeAndWait(Operation.Write write) throws IOException;
 
     /** Why the disk takes no more writes, or null while it does. */
     @Nullable IOException failure();

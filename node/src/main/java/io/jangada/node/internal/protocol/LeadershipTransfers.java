@@ -3,6 +3,7 @@ package io.jangada.node.internal.protocol;
 import io.jangada.node.Reason;
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.internal.protocol.FollowerReports.Barrier;
+import io.jangada.node.internal.wire.ProgressMessage;
 import io.jangada.raft.Input;
 import io.jangada.raft.PeerStatus;
 import io.jangada.raft.Raft;
@@ -113,6 +114,9 @@ final class LeadershipTransfers {
                     && reports.isEquallySlow(candidate)) {
                 continue;
             }
+            if (motive == Motive.REQUESTED && isUnable(candidate) && hasAbleCandidate(early)) {
+                continue;
+            }
             if (reports.hasPassed(candidate, barrier)) {
                 return candidate;
             }
@@ -121,6 +125,17 @@ final class LeadershipTransfers {
             }
         }
         return null;
+    }
+
+    /** A member with a full disk declines, and a repeated request would choose it again. */
+    private boolean isUnable(ServerId candidate) {
+        return reports.activity(candidate) == ProgressMessage.Activity.UNABLE;
+    }
+
+    private boolean hasAbleCandidate(boolean early) {
+        return candidates.stream()
+                .anyMatch(
+                        other -> !isUnable(other) && (early || reports.hasPassed(other, barrier)));
     }
 
     private TransferOutcome failure() {

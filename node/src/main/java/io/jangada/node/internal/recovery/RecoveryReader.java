@@ -52,6 +52,7 @@ public final class RecoveryReader {
     private @Nullable SnapshotInventory snapshotInventory;
     private @Nullable RecoverySegmentReader segments;
     private WalReplayer.@Nullable ReplayedTail tail;
+    private boolean metadataInSync = true;
 
     public RecoveryReader(Disk disk, List<String> files, FindingCollector findings) {
         this.disk = disk;
@@ -329,6 +330,11 @@ public final class RecoveryReader {
         return lostSnapshot;
     }
 
+    /** Whether no write of the identity or the vote was interrupted between its two copies. */
+    public boolean isMetadataInSync() {
+        return metadataInSync;
+    }
+
     public RecoverySegmentReader segments() {
         return requireRead(segments);
     }
@@ -420,6 +426,7 @@ public final class RecoveryReader {
                             + at
                             + ": one copy is corrupt; it is rewritten from the other");
         }
+        metadataInSync &= copies.isInSync();
         return copies.best();
     }
 }

@@ -145,11 +145,10 @@ public final class RecoverySegmentReader {
                 inferred == null
                         ? WalSegmentScan.readHeader(disk, file, number, storageId)
                         : inferred;
-        int extent =
+        FileWindow window =
                 disk instanceof SparseDisk && inferred == null
-                        ? SparseSegmentExtent.find(disk, segment, storageId)
-                        : segment.bytes;
-        FileWindow window = new FileWindow(disk, file, extent);
+                        ? SparseSegmentExtent.open(disk, segment, storageId)
+                        : new FileWindow(disk, file, segment.bytes);
         if (WalSegmentScan.isBlank(disk, segment, window)) {
             if (inferred == null) {
                 blank.add(segment);

@@ -55,6 +55,7 @@ public final class WalSegmentScan {
     private long firstBatchOrdinal = Long.MAX_VALUE;
 
     private long durableOrdinal;
+    private int identifiersEnd = FileLayout.BLOCK;
 
     private final FileWindow window;
     private final StorageId storageId;
@@ -189,8 +190,14 @@ public final class WalSegmentScan {
             consecutiveIdentifiers &=
                     identifiers.isEmpty() || found.ordinal() == identifiers.getLast().ordinal() + 1;
             identifiers.add(found);
+            identifiersEnd = slot + WalRecordIdentifier.BYTES;
         }
         return slot + WalRecordIdentifier.BYTES;
+    }
+
+    /** The offset after the last identifier. */
+    public int identifiersEnd() {
+        return identifiersEnd;
     }
 
     private void findRecords() {

@@ -105,7 +105,7 @@ final class LogHealth {
         return backoffOf(work).nanosUntilRetry();
     }
 
-    private boolean isAnyRefused() {
+    boolean isAnyRefused() {
         return append.isRefused() || checkpoint.isRefused();
     }
 
@@ -159,6 +159,11 @@ final class LogHealth {
         return free == Long.MAX_VALUE
                 ? free
                 : Math.max(0, free - ring.fileBytesMax() - ring.capacityBytes());
+    }
+
+    /** The free bytes beyond those below which the space is low. */
+    long spareBytes() {
+        return Math.max(0, freeBytes - 2 * ring.fileBytesMax());
     }
 
     boolean isSpaceLow() {

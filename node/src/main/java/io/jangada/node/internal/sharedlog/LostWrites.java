@@ -8,6 +8,7 @@ import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.node.internal.wal.VoteFile;
 import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Identity;
 import io.jangada.raft.HardState;
 
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,7 @@ public final class LostWrites {
             }
             IdentityFile identity = IdentityFile.of(files, identityBlock);
             IdentityFile.Content content = identity.content();
-            BootFile boots = BootFile.open(files, content.identity());
+            BootFile boots = openBoots(files, content.identity(), identityBlock.sequence());
             ByteBuffer body = boots.body();
             if (body == null) {
                 return; // It has never sent a message, or its peers refuse it for the missing
@@ -69,6 +70,19 @@ public final class LostWrites {
         files.create(FILE, 0);
         files.force(FILE);
         files.forceDirectory();
+    }
+
+    /** A checkpoint may have torn both copies. The replica then begins a new history of boots. */
+    private static BootFile openBoots(Disk files, Identity identity, long bootId)
+            throws IOException, MetadataBlock.NewerFormatException {
+        if (files.list().contains(BootFile.FILE)
+                && readBest(files, BootFile.FILE, MetadataBlock.Kind.BOOTS) == null) {
+            BootFile.replace(
+                    files,
+                    identity,
+                    BootState.afterBoot(null, identity.clusterId(), bootId).asRefused().encode());
+        }
+        return BootFile.open(files, identity);
     }
 
     /** A checkpoint may have torn both copies, since it relied on the lost records. */

@@ -11,11 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.LongSupplier;
 
 /**
  * Writes the queued writes of all groups as one batch with one fsync, and calls their completions.
- * It touches no group's file. The log thread owns all but the queue, which holds at most a batch
- * and a vote of each group, since a journal waits for their completions.
+ * It touches no group's file. The log thread owns all but the queue, which holds at most a batch, a
+ * vote and the boots of each group, since their writers wait for the completions.
  */
 final class RedoAppender implements Part {
     /** The largest batch, unless a single record is larger. */
@@ -34,11 +35,14 @@ final class RedoAppender implements Part {
     private final LogHealth health;
     private final RedoRing ring;
     private final RedoCheckpointer checkpointer;
+    private final LongSupplier nanoTime;
     private final Runnable wake;
     private final Queue<Request> queue = new ConcurrentLinkedQueue<>();
     private ByteBuffer buffer = ByteBuffer.allocate(0);
     private BatchHeader header = BatchHeader.NONE;
     private boolean writing;
+    private volatile long intervalNanos;
+    private long writtenAtNanos;
 
     /** The batch that a full disk has refused. It is written again, whole and in its place. */
     private @Nullable Batch refused;
@@ -48,7 +52,10 @@ final class RedoAppender implements Part {
             LogHealth health,
             RedoRing ring,
             RedoCheckpointer checkpointer,
+            LongSupplier nanoTime,
             Runnable wake) {
+        this.nanoTime = nanoTime;
+        this.writtenAtNanos = nanoTime.getAsLong();
         this.disk = disk;
         this.health = health;
         this.ring = ring;
@@ -72,8 +79,23 @@ final class RedoAppender implements Part {
         wake.run();
     }
 
+    void setIntervalNanos(long nanos) {
+        intervalNanos = nanos;
+        wake.run();
+    }
+
+    private long nanosUntilBatch() {
+        long interval = intervalNanos;
+        return interval == 0 ? 0 : Math.max(0, interval - (nanoTime.getAsLong() - writtenAtNanos));
+    }
+
     @Override
     public boolean turn() {
+        return nanosUntilBatch() == 0 && writeNow();
+    }
+
+    /** Like {@link #turn}, whatever the interval. */
+    boolean writeNow() {
         if (writing || (queue.isEmpty() && refused == null)) {
             return false;
         }
@@ -131,9 +153,16 @@ final class RedoAppender implements Part {
 
     @Override
     public long patience(long usual) {
-        return refused == null
-                ? usual
-                : Math.min(usual, health.nanosUntilRetry(LogHealth.Work.APPEND));
+        long interval = intervalNanos;
+        if (refused != null) {
+            return Math.min(
+                    usual, Math.max(interval, health.nanosUntilRetry(LogHealth.Work.APPEND)));
+        }
+        if (interval == 0 || queue.isEmpty()) {
+            return usual;
+        }
+        long remaining = nanosUntilBatch();
+        return Math.min(usual, remaining > 0 ? remaining : interval);
     }
 
     private void write(Batch batch) {
@@ -149,6 +178,9 @@ final class RedoAppender implements Part {
                 new RedoCheckpointer.Position(first + blocks, batch.fileBytes());
         Disk.Operation.Write write = ring.encode(first, header, records, bytes, buffer);
         writing = true;
+        if (intervalNanos > 0) {
+            writtenAtNanos = nanoTime.getAsLong();
+        }
         disk.submit(write, failure -> onWritten(batch, next, failure));
     }
 

@@ -103,6 +103,10 @@ final class RedoCheckpointer implements Part {
         }
     }
 
+    int replicaCount() {
+        return replicas.size();
+    }
+
     /** Tells the journals that their appends need wait no longer. */
     void signalRoom() {
         replicas.values().forEach(replica -> replica.roomSignal.run());

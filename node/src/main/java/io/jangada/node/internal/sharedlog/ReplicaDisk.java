@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The disk of one replica's journal. Submitted writes go through the shared log, and all other
@@ -16,18 +18,24 @@ import java.util.List;
  * change a file while a write to it is in flight.
  */
 final class ReplicaDisk implements SparseDisk {
+    /** A write on a full disk may still fit into the ring, and be merely slow. */
+    private static final int STALLS_MAX = 10;
+
     private final Disk files;
     private final ReplicaWrites writes;
     private final LogHealth health;
     private final RedoAppender appender;
     private final RedoCheckpointer checkpointer;
+    private final WriteWaiter waiter;
 
     ReplicaDisk(
             Disk files,
             ReplicaWrites writes,
             LogHealth health,
             RedoAppender appender,
-            RedoCheckpointer checkpointer) {
+            RedoCheckpointer checkpointer,
+            WriteWaiter waiter) {
+        this.waiter = waiter;
         this.files = files;
         this.writes = writes;
         this.health = health;
@@ -41,6 +49,35 @@ final class ReplicaDisk implements SparseDisk {
             case Operation.Write write -> appender.submit(writes, write, done);
             case Operation.Read read -> submitRead(read, done);
         }
+    }
+
+    @Override
+    public boolean canWait() {
+        return waiter.isStarted();
+    }
+
+    @Override
+    public void writeAndWait(Operation.Write write) throws IOException {
+        requireLock();
+        CompletableFuture<Optional<IOException>> outcome = new CompletableFuture<>();
+        appender.submit(writes, write, failure -> outcome.complete(Optional.ofNullable(failure)));
+        for (int stalls = 0; !outcome.isDone(); ) {
+            if (!waiter.awaitProgress(outcome)) {
+                requireLock();
+                if (health.isAnyRefused() && ++stalls == STALLS_MAX) {
+                    throw new NoSpace("the shared log waits for free space", null);
+                }
+            }
+        }
+        IOException failure = outcome.join().orElse(null);
+        if (failure != null) {
+            throw new IOException(failure.getMessage(), failure);
+        }
+    }
+
+    @Override
+    public long logShareBytes() {
+        return health.spareBytes() / 2 / Math.max(1, checkpointer.replicaCount());
     }
 
     private void submitRead(Operation.Read read, Completion done) {

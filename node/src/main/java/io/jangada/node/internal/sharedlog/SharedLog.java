@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -28,6 +29,7 @@ public final class SharedLog implements AutoCloseable {
     private final RedoCheckpointer checkpointer;
     private final RedoAppender appender;
     private final List<String> warnings;
+    private final WriteWaiter waiter = new WriteWaiter();
     private final WakeSignal appendSignal = new WakeSignal();
     private final WakeSignal checkpointSignal = new WakeSignal();
 
@@ -62,7 +64,7 @@ public final class SharedLog implements AutoCloseable {
         checkpointer =
                 new RedoCheckpointer(
                         health, checkpoint, spills, nanoTime, checkpointSignal, appendSignal);
-        appender = new RedoAppender(disk, health, ring, checkpointer, appendSignal);
+        appender = new RedoAppender(disk, health, ring, checkpointer, nanoTime, appendSignal);
     }
 
     private void signalRoom() {
@@ -188,6 +190,32 @@ public final class SharedLog implements AutoCloseable {
      * completions, so it must share its thread with the groups' {@code append} and {@code vote}.
      */
     public void start(Starter runner) {
+        waiter.start(null);
+        startParts(runner);
+    }
+
+    /**
+     * Like {@link #start}, for a simulation whose only thread also runs the replicas. A replica
+     * that waits for a write then gives the parts their turns itself.
+     *
+     * @param completeWrite completes the log's submitted write now, and returns false if there is
+     *     none
+     */
+    public void startOnOneThread(Starter runner, BooleanSupplier completeWrite) {
+        waiter.start(
+                () -> completeWrite.getAsBoolean() || appender.writeNow() || checkpointer.turn());
+        startParts(runner);
+    }
+
+    /**
+     * Makes a batch wait until so long after the last one, so that more groups share its fsync. The
+     * default is 0.
+     */
+    public void setBatchInterval(long nanos) {
+        appender.setIntervalNanos(nanos);
+    }
+
+    private void startParts(Starter runner) {
         runner.start("append", appender, appendSignal, IDLE_NANOS);
         runner.start("checkpoint", checkpointer, checkpointSignal, IDLE_NANOS);
     }
@@ -210,7 +238,7 @@ public final class SharedLog implements AutoCloseable {
                 spills.replay(replicaKey, files);
                 deleteReplayedSpill(replicaKey);
             }
-            return new ReplicaDisk(files, writes, health, appender, checkpointer);
+            return new ReplicaDisk(files, writes, health, appender, checkpointer, waiter);
         } catch (IOException failure) {
             try (files) {
                 checkpointer.remove(writes);

@@ -2,8 +2,11 @@ package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.internal.apply.SnapshotTrigger;
+import io.jangada.node.internal.disk.SparseDisk;
 import io.jangada.node.storage.Journal;
 import io.jangada.raft.Status;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.function.BooleanSupplier;
 
@@ -31,17 +34,43 @@ final class DiskSpacePolicy {
     private final LogRetention retention;
     private final BooleanSupplier durable;
 
+    /** Null unless the member shares its disk with the other groups of a host. */
+    private final @Nullable HostedLogTrimmer trimmer;
+
     /** The snapshot index, the time and the free space at the last request. */
     private long attemptIndex = -1;
 
     private long attemptNanos;
     private long attemptUsableBytes;
 
-    DiskSpacePolicy(SnapshotContext context, LogRetention retention, BooleanSupplier durable) {
+    DiskSpacePolicy(
+            SnapshotContext context,
+            LogRetention retention,
+            BooleanSupplier durable,
+            long nowNanos) {
         this.durable = durable;
         this.policy = context.config().snapshots();
         this.journal = context.journal();
         this.retention = retention;
+        this.trimmer =
+                journal.disk() instanceof SparseDisk shared
+                        ? new HostedLogTrimmer(shared, context, retention, nowNanos)
+                        : null;
+    }
+
+    /** Call it before the other decisions of a tick. */
+    void update(long nowNanos, Status status, long stateBytes) {
+        if (trimmer != null) {
+            trimmer.update(nowNanos, status, stateBytes, durable.getAsBoolean());
+        }
+    }
+
+    /** The time until a tick may have work, although no entry is applied. */
+    long nanosUntilDue(Status status, long estimatedBytes) {
+        if (isSnapshotNeeded(status.snapshotIndex(), status.lastApplied(), estimatedBytes)) {
+            return SnapshotSaver.RETRY_NANOS;
+        }
+        return trimmer == null ? Long.MAX_VALUE : trimmer.nanosUntilDue(status);
     }
 
     /**
@@ -58,7 +87,9 @@ final class DiskSpacePolicy {
      * segments stay. When space is low, no segment is kept for followers that lag.
      */
     long compactionIndex(long snapshotIndex, long estimatedBytes) {
-        long keepBytes = isSpaceLow(estimatedBytes) ? 0 : policy.keepBytes();
+        boolean keepsNoLog =
+                isSpaceLow(estimatedBytes) || (trimmer != null && trimmer.keepsNoLog());
+        long keepBytes = keepsNoLog ? 0 : policy.keepBytes();
         return journal.segmentBoundary(journal.indexBefore(snapshotIndex, keepBytes));
     }
 
@@ -71,7 +102,8 @@ final class DiskSpacePolicy {
     boolean claimSnapshot(long nowNanos, Status status, long estimatedBytes, long snapshotBytes) {
         long snapshotIndex = status.snapshotIndex();
         long applied = status.lastApplied();
-        if (!isSnapshotNeeded(snapshotIndex, applied, estimatedBytes)) {
+        if (!isSnapshotNeeded(snapshotIndex, applied, estimatedBytes)
+                && (trimmer == null || !trimmer.needsSnapshot())) {
             return false;
         }
         long usableBytes = journal.usableBytes();
@@ -93,11 +125,6 @@ final class DiskSpacePolicy {
         // A snapshot that does not fit fills the disk for other programs until it fails. The size
         // is only an estimate, so the member still tries once per retry interval.
         return fits || overdue;
-    }
-
-    /** Whether a later call of {@link #claimSnapshot} may succeed without further entries. */
-    boolean awaitsSnapshot(Status status, long estimatedBytes) {
-        return isSnapshotNeeded(status.snapshotIndex(), status.lastApplied(), estimatedBytes);
     }
 
     private boolean isSnapshotNeeded(long snapshotIndex, long applied, long estimatedBytes) {

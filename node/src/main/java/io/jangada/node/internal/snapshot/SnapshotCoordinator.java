@@ -53,7 +53,7 @@ public final class SnapshotCoordinator {
                 context.applier().capture() instanceof Checkpointer checkpointer
                         ? new CheckpointStrategy(context, checkpointer, full, now)
                         : full;
-        this.diskSpace = new DiskSpacePolicy(context, retention, strategy::writesCheckpoints);
+        this.diskSpace = new DiskSpacePolicy(context, retention, strategy::writesCheckpoints, now);
     }
 
     public SnapshotSaver saver() {
@@ -93,10 +93,9 @@ public final class SnapshotCoordinator {
         if (saver.isBusy() || strategy.isBusy()) {
             return 0;
         }
-        long due = retention.nanosUntilSnapshot(now);
-        return diskSpace.awaitsSnapshot(raft.status(), context.applier().snapshotBytes())
-                ? Math.min(due, SnapshotSaver.RETRY_NANOS)
-                : due;
+        return Math.min(
+                retention.nanosUntilSnapshot(now),
+                diskSpace.nanosUntilDue(raft.status(), context.applier().snapshotBytes()));
     }
 
     /** Called when this member's own snapshot at {@code index} is durable; compacts the log. */
@@ -170,6 +169,7 @@ public final class SnapshotCoordinator {
         if (saver.isNewestCorrupt() || snapshotIndex > status.commitIndex()) {
             return; // The snapshot is damaged or lost, so the log may be the only copy.
         }
+        diskSpace.update(now, status, Math.max(estimatedBytes, context.worker().newestBytes()));
         // A received snapshot that the log already covers is not restored, so it can be ahead.
         long covered = Math.min(snapshotIndex, status.lastApplied());
         long upTo = diskSpace.compactionIndex(covered, estimatedBytes);

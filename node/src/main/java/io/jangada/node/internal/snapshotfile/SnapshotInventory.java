@@ -188,6 +188,16 @@ public final class SnapshotInventory {
         return complete.isEmpty() ? null : complete.getLast();
     }
 
+    /** Whether there is at most one snapshot, and no file to repair or delete. */
+    public boolean isTidy() {
+        return complete.size() <= 1
+                && unreached.isEmpty()
+                && corrupt.isEmpty()
+                && orphans.isEmpty()
+                && obsolete.isEmpty()
+                && manifestsToRewrite.isEmpty();
+    }
+
     /** Deletes the checkpoints that the state machine does not reach. */
     public void deleteUnreached() throws IOException {
         for (SnapshotFiles checkpoint : unreached) {

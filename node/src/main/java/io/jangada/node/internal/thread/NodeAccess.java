@@ -10,6 +10,8 @@ import io.jangada.node.Stop;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.codec.CodecSupport;
+import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.storage.Opening;
 import io.jangada.raft.ServerId;
@@ -71,6 +73,12 @@ public abstract class NodeAccess {
 
     /** Like {@link Node#status}, but its applied index may lag, which saves a copy. */
     public abstract Status publishedStatus(Node<?> node);
+
+    /** What a member with this state machine could decode. */
+    public abstract CodecSupport codecSupportOf(StateMachine<?> machine);
+
+    /** What the member and its peers can decode. */
+    public abstract PeerCodecs codecsOf(Node<?> node);
 
     /** Whether the member is stalled only because its cluster cannot commit. */
     public abstract boolean isStalledWithCluster(Node<?> node);

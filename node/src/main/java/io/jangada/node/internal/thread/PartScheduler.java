@@ -1,5 +1,6 @@
 package io.jangada.node.internal.thread;
 
+import io.jangada.node.Chance;
 import io.jangada.node.Clock;
 import io.jangada.node.internal.budget.HostBudget;
 
@@ -28,6 +29,11 @@ public interface PartScheduler extends Clock {
             BiConsumer<String, Throwable> onFailure,
             @Nullable ScheduledExecutorService loop) {
         return new Scheduler(Placement.DEDICATED).newRunner(memberId, onFailure, loop);
+    }
+
+    /** Returns a random source for one thread at a time. A simulation has a seeded one. */
+    default Chance newChance() {
+        return Chance.system();
     }
 
     /**

@@ -14,6 +14,7 @@ import java.util.List;
  * The state of a recovered write-ahead log, ready to append to {@code segment} after {@code end}.
  *
  * @param reserve a blank segment for the next start, if there is one
+ * @param resumed null unless the log continues in its last segment
  * @param machine the position of a durable state machine; null for any other
  */
 public record OpenedWal(
@@ -29,4 +30,13 @@ public record OpenedWal(
         RepairFiles repairs,
         List<DamagedEntry> damagedEntries,
         @Nullable Manifest lostSnapshot,
-        @Nullable MachinePosition machine) {}
+        @Nullable MachinePosition machine,
+        @Nullable Resumed resumed) {
+    /**
+     * What remains to do for a log whose recovery has written and fsynced nothing.
+     *
+     * @param ready the blank segment that precedes the reserve
+     * @param needsMark whether no MARK record proves the last batch and the last vote yet
+     */
+    public record Resumed(WalSegment ready, boolean needsMark) {}
+}

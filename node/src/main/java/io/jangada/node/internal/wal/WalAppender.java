@@ -69,6 +69,8 @@ public final class WalAppender {
     /** Whether the next request waits for the prepare lane, which may wait for free space. */
     private volatile boolean awaitsPrepareLane;
 
+    private volatile boolean sealRequested;
+
     WalAppender(
             WalContext wal,
             WalSegmentPreallocator preallocator,
@@ -92,6 +94,9 @@ public final class WalAppender {
         this.bootEpoch = opened.identity().content().identity().bootEpoch();
         this.recordedVoteSequence = opened.voteSequence();
         this.activeBytes = segment.usedBytes();
+        OpenedWal.Resumed resumed = opened.resumed();
+        this.unproven = resumed != null && resumed.needsMark();
+        this.syncedAtNanos = wal.now();
     }
 
     /** One append or reset, and how much of it has been encoded. */
@@ -154,6 +159,16 @@ public final class WalAppender {
         wal.listener().due(Lane.APPEND);
     }
 
+    /** Ends the active segment once the next one is ready, so that a compaction can delete it. */
+    public void requestSeal() {
+        sealRequested = true;
+        wal.listener().due(Lane.APPEND);
+    }
+
+    public boolean isSealRequested() {
+        return sealRequested;
+    }
+
     /** Bytes of the appends that are not yet durable. */
     public long queuedBytes() {
         return queuedBytes.get();
@@ -191,7 +206,7 @@ public final class WalAppender {
 
     /** If false, only a new request gives this lane work, and each request wakes it. */
     boolean hasUnfinishedWork() {
-        return writing || unproven || !taken.isEmpty();
+        return writing || unproven || sealRequested || !taken.isEmpty();
     }
 
     public boolean doWork() {
@@ -204,8 +219,10 @@ public final class WalAppender {
         if (preallocator.isSpaceExhausted()) {
             return false;
         }
+        boolean sealed = sealRequested && rollSegment();
         proving = taken.isEmpty();
-        if (proving && !(unproven && wal.now() - syncedAtNanos >= PROOF_DELAY_NANOS)) {
+        // A MARK record starts the new segment of an idle log, which can then be resumed.
+        if (proving && !sealed && !(unproven && wal.now() - syncedAtNanos >= PROOF_DELAY_NANOS)) {
             return false;
         }
         encode();
@@ -299,6 +316,7 @@ public final class WalAppender {
         boundaries.beginSegment(
                 next.number, new ChainPosition(durableOrdinal, chain), segment.usedBytes());
         segment = next;
+        sealRequested = false;
         activeBytes = segment.usedBytes();
         return true;
     }

@@ -30,11 +30,17 @@ public final class WalCompactor {
     private volatile boolean upgradeRequested;
     private volatile boolean formatUpgraded;
 
+    /**
+     * After a resumed start, the name of the snapshot that a new base relies on may not be durable.
+     */
+    private boolean owesDirectorySync;
+
     WalCompactor(WalContext wal, VoteFile votes) {
         this.wal = wal;
         this.votes = votes;
         this.backoff = new NoSpaceBackoff(wal.nanoTime(), WalSegmentPreallocator.BACKOFF_MAX_NANOS);
         this.formatUpgraded = wal.opened().identity().content().base() != null;
+        this.owesDirectorySync = wal.opened().resumed() != null;
     }
 
     /**
@@ -127,6 +133,10 @@ public final class WalCompactor {
         WalBase base =
                 wal.opened().boundaries().compactionBase(request.upTo, votes.durableSequence());
         if (base != null) {
+            if (owesDirectorySync) {
+                DirectoryChanges.sync(wal.disk());
+                owesDirectorySync = false;
+            }
             wal.opened().identity().writeBase(base, durable);
             formatUpgraded = true;
             wal.opened().entryIndex().dropSegmentsBefore(base.segment());

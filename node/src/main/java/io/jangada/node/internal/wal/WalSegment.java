@@ -49,6 +49,12 @@ public final class WalSegment {
         return FileLayout.BLOCK + identifierBytes;
     }
 
+    /** Places the next batch after the records and identifiers that end at these offsets. */
+    public void resumeAfter(int recordsEnd, int identifiersEnd) {
+        recordsAt = FileLayout.align(recordsEnd, FileLayout.BLOCK);
+        identifiersAt = FileLayout.align(identifiersEnd, FileLayout.SECTOR);
+    }
+
     /** The disk bytes in use. */
     long usedBytes() {
         return (long) recordsAt - recordsStart() + identifiersAt;

@@ -51,6 +51,8 @@ public final class WalSegmentPreallocator {
             sparse.setFailureSignal(() -> wal.listener().due(Lane.PREPARE));
             sparse.setRoomSignal(() -> wal.listener().due(Lane.APPEND));
         }
+        OpenedWal.Resumed resumed = wal.opened().resumed();
+        this.ready.set(resumed == null ? null : resumed.ready());
         this.reserve = wal.opened().reserve();
         WalSegment highest = reserve == null ? wal.opened().segment() : reserve;
         this.nextNumber = highest.number + 1;

@@ -64,6 +64,7 @@ final class SharedMachine {
     private @Nullable SharedLog log;
     private boolean crashesInCheckpoint;
     private boolean crashesInFsync;
+    private @Nullable Runnable writeInFlight;
 
     private HostBudget budget = newBudget();
 
@@ -125,7 +126,24 @@ final class SharedMachine {
             crashesInFsync = false;
             world.after(nanos, this::crashAndRestart);
         }
-        world.after(nanos, work);
+        writeInFlight = work;
+        world.after(
+                nanos,
+                () -> {
+                    if (work.equals(writeInFlight)) {
+                        completeWrite();
+                    }
+                });
+    }
+
+    /** A replica that waits for the log does not wait in virtual time. */
+    private boolean completeWrite() {
+        Runnable work = writeInFlight;
+        writeInFlight = null;
+        if (work != null) {
+            work.run();
+        }
+        return work != null;
     }
 
     /** Starts the process unless it runs. Returns the replica's disk, or null if it stays down. */
@@ -158,7 +176,9 @@ final class SharedMachine {
             if (opened.warnings().stream().anyMatch(warning -> warning.contains("corrupt"))) {
                 count(HostCase.SHARED_LOG_DAMAGE_REPORTED);
             }
-            opened.start((name, part, signal, idleNanos) -> startThread(name, part, signal));
+            opened.startOnOneThread(
+                    (name, part, signal, idleNanos) -> startThread(name, part, signal),
+                    this::completeWrite);
             world.after(
                     0,
                     () -> {
@@ -193,7 +213,7 @@ final class SharedMachine {
 
     /** A start needs free space, and the host or its supervisor repeats one that finds none. */
     boolean hasStartMetFullDisk() {
-        return space.refusals() > refusalsBeforeStart;
+        return space.refusals() > refusalsBeforeStart || (log != null && log.isDiskFull());
     }
 
     /** Another program fills the disk for a while. No member may stop, and the log must resume. */

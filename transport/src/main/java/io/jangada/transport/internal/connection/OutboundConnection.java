@@ -39,9 +39,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
 import javax.net.ssl.SSLHandshakeException;
 
@@ -509,9 +509,13 @@ public final class OutboundConnection {
      * Returns a random delay between half of {@code wait} and all of it, so that members do not
      * reconnect in lockstep.
      */
-    public static long jittered(Duration wait) {
+    public static long jittered(Duration wait, RandomGenerator random) {
         long nanos = wait.toNanos();
-        return nanos / 2 + ThreadLocalRandom.current().nextLong(nanos / 2 + 1);
+        return nanos / 2 + random.nextLong(nanos / 2 + 1);
+    }
+
+    private long jittered(Duration wait) {
+        return jittered(wait, loops.sockets().random());
     }
 
     /** One connection attempt, and the stream that it opens if it succeeds. */

@@ -257,7 +257,8 @@ final class OutboundLink {
         }
         connectAfter(
                 OutboundConnection.jittered(
-                        OutboundConnection.backoff(limits, consecutiveFailures++)));
+                        OutboundConnection.backoff(limits, consecutiveFailures++),
+                        context.sockets.random()));
     }
 
     private void logFailure(Status status, boolean wasAccepted, String failure, String reason) {

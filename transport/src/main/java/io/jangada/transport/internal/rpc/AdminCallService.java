@@ -1,5 +1,6 @@
 package io.jangada.transport.internal.rpc;
 
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -37,13 +39,20 @@ public final class AdminCallService {
 
     private static final long STALL_SECONDS = 60;
 
-    /** Both methods may block. The caller receives the message of an exception. */
-    public interface Handler {
-        /** Throws unless the caller is an administrator. */
-        void authorize(@Nullable X509Certificate caller) throws IOException;
+    /** Who has made a call. The certificate is null without mutual TLS. */
+    public record Caller(@Nullable X509Certificate certificate, @Nullable SocketAddress address) {}
 
-        /** The thread is interrupted if the caller goes away. */
-        void handle(Bytes request, ResponseSink responses) throws IOException, InterruptedException;
+    /** The caller receives the message of an exception. */
+    public interface Handler {
+        /** Throws unless the caller is an administrator. It may block. */
+        void authorize(Caller caller) throws IOException;
+
+        /** It may block. The thread is interrupted if the caller goes away. */
+        void handle(Caller caller, Bytes request, ResponseSink responses)
+                throws IOException, InterruptedException;
+
+        /** Notes a call that got no thread. Called on the Raft thread, so it must not block. */
+        default void onOverload(Caller caller, String reason) {}
     }
 
     /** Takes the responses of one call, and blocks while their reader is behind. */
@@ -67,15 +76,20 @@ public final class AdminCallService {
 
     private ServerCall.Listener<Bytes> start(ServerCall<Bytes, Bytes> call) {
         if (!freeCalls.tryAcquire()) {
-            call.close(
-                    Status.RESOURCE_EXHAUSTED.withDescription(
-                            CALLS_MAX + " administrative commands are running; try again later"),
-                    new Metadata());
+            String reason = CALLS_MAX + " administrative commands are running; try again later";
+            handler.onOverload(callerOf(call), reason);
+            call.close(Status.RESOURCE_EXHAUSTED.withDescription(reason), new Metadata());
             return new ServerCall.Listener<>() {};
         }
         InboundCall inbound = new InboundCall(call);
         inbound.thread.start();
         return inbound;
+    }
+
+    private static Caller callerOf(ServerCall<Bytes, Bytes> call) {
+        return new Caller(
+                GrpcServer.callerCertificate(call),
+                call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     }
 
     private final class InboundCall extends ServerCall.Listener<Bytes> {
@@ -92,11 +106,12 @@ public final class AdminCallService {
         private void run() {
             Status status = Status.PERMISSION_DENIED;
             try {
-                handler.authorize(GrpcServer.callerCertificate(call));
+                Caller caller = callerOf(call);
+                handler.authorize(caller);
                 status = Status.ABORTED;
                 call.request(1);
                 call.sendHeaders(new Metadata());
-                handler.handle(request.get(STALL_SECONDS, TimeUnit.SECONDS), this::send);
+                handler.handle(caller, request.get(STALL_SECONDS, TimeUnit.SECONDS), this::send);
                 status = Status.OK;
             } catch (IOException
                     | InterruptedException

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 
 /**
  * The event loops, ports and connections of one transport. They apply the timeouts of {@link
@@ -49,6 +51,11 @@ public interface TransportSockets {
     /** Precedes the transport's warnings, to tell the groups of one host apart. */
     default String logPrefix() {
         return "";
+    }
+
+    /** The calling thread's source of jitter. A simulation has a seeded one. */
+    default RandomGenerator random() {
+        return ThreadLocalRandom.current();
     }
 
     boolean isInEventLoop(ScheduledExecutorService loop);

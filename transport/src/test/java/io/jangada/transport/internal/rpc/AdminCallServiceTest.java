@@ -15,12 +15,10 @@ import io.jangada.transport.PeerSockets;
 import io.jangada.transport.internal.socket.ClientSockets;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import java.io.IOException;
-import java.security.cert.X509Certificate;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,10 +33,13 @@ final class AdminCallServiceTest {
         final AtomicLong sentBytes = new AtomicLong();
 
         @Override
-        public void authorize(@Nullable X509Certificate caller) {}
+        public void authorize(AdminCallService.Caller caller) {}
 
         @Override
-        public void handle(Bytes request, AdminCallService.ResponseSink responses)
+        public void handle(
+                AdminCallService.Caller caller,
+                Bytes request,
+                AdminCallService.ResponseSink responses)
                 throws IOException {
             running.incrementAndGet();
             try {

@@ -1,0 +1,204 @@
+package io.jangada.embedded.internal.admin;
+
+import io.jangada.embedded.DirectoryReport;
+import io.jangada.embedded.GroupProgress;
+import io.jangada.embedded.RaftHost;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.RestoreOptions;
+import io.jangada.embedded.internal.member.RunningMember;
+import io.jangada.embedded.internal.remote.AdminRequest;
+import io.jangada.embedded.internal.remote.AdminRow;
+import io.jangada.transport.internal.rpc.AdminCallService;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Function;
+
+/** Runs one command of {@code jangada raft} that needs a {@link RaftHost}. Its methods block. */
+record HostCommands(RaftHost<?> host, AdminRequest request) {
+    List<AdminRow> status() {
+        return AdminReports.hostStatus(host);
+    }
+
+    List<AdminRow> move() throws InterruptedException, ExecutionException {
+        host.moveReplica(request.group(), request.argument(0), request.argument(1)).get();
+        return List.of(
+                groupRow().with("from", request.argument(0)).with("to", request.argument(1)));
+    }
+
+    List<AdminRow> addReplica() throws InterruptedException, ExecutionException {
+        host.addReplica(request.group(), request.argument(0)).get();
+        return List.of(groupRow().with("to", request.argument(0)));
+    }
+
+    List<AdminRow> verify() throws InterruptedException, ExecutionException {
+        DirectoryReport report = host.verifyGroup(request.group()).get();
+        return List.of(AdminRow.ofVerification(report.isSound(), report));
+    }
+
+    List<AdminRow> drain() throws InterruptedException, ExecutionException {
+        host.drain().get();
+        return List.of(new AdminRow().with("drained", host.address()));
+    }
+
+    List<AdminRow> endDrain() {
+        host.endDrain();
+        return List.of(new AdminRow().with("undrained", host.address()));
+    }
+
+    List<AdminRow> create() throws InterruptedException, ExecutionException {
+        host.createGroup(request.group(), request.arguments()).get();
+        return List.of(groupRow().with("hosts", String.join(",", request.arguments())));
+    }
+
+    List<AdminRow> reopen() throws InterruptedException, ExecutionException {
+        return List.of(groupRow().with("member", host.reopenGroup(request.group()).get().id()));
+    }
+
+    private AdminRow groupRow() {
+        return new AdminRow().with("group", request.group());
+    }
+
+    List<AdminRow> evacuate(AdminCallService.ResponseSink responses)
+            throws IOException, InterruptedException, ExecutionException {
+        List<String> targets = request.arguments().stream().skip(1).toList();
+        return follow(progress -> host.evacuate(request.argument(0), targets, progress), responses);
+    }
+
+    List<AdminRow> refill(AdminCallService.ResponseSink responses)
+            throws IOException, InterruptedException, ExecutionException {
+        return follow(progress -> host.refill(request.argument(0), progress), responses);
+    }
+
+    /**
+     * The arguments are the directory, the source cluster or nothing, the token, the skipped
+     * indexes and terms, and then each old address with its new one.
+     */
+    List<AdminRow> restore(AdminCallService.ResponseSink responses)
+            throws IOException, InterruptedException, ExecutionException {
+        RestoreOptions plain =
+                RestoreOptions.DEFAULT
+                        .withToken(request.argument(2))
+                        .withSkippedIndexes(Long.parseLong(request.argument(3)))
+                        .withSkippedTerms(Long.parseLong(request.argument(4)));
+        RestoreOptions options =
+                request.argument(1).isEmpty()
+                        ? plain
+                        : plain.withSourceCluster(request.argument(1));
+        Map<String, String> addresses = new TreeMap<>();
+        for (int i = 5; i < request.arguments().size(); i += 2) {
+            addresses.put(request.argument(i), request.argument(i + 1));
+        }
+        return follow(
+                progress ->
+                        host.restore(Path.of(request.argument(0)), addresses, options, progress),
+                responses);
+    }
+
+    /** Sends a row for each group. The job continues if the caller goes away. */
+    private static List<AdminRow> follow(
+            Function<GroupProgress, CompletableFuture<Void>> start,
+            AdminCallService.ResponseSink responses)
+            throws IOException, InterruptedException, ExecutionException {
+        BlockingQueue<Optional<AdminRow>> rows = new LinkedBlockingQueue<>();
+        CompletableFuture<Void> job =
+                start.apply((group, failure, done, total) ->
+                                rows.add(
+                                        Optional.of(
+                                                AdminRow.ofProgress(
+                                                        group,
+                                                        failure == null
+                                                                ? null
+                                                                : failure.getMessage(),
+                                                        done,
+                                                        total))))
+                        .whenComplete((none, failure) -> rows.add(Optional.empty()));
+        for (Optional<AdminRow> row = rows.take(); row.isPresent(); row = rows.take()) {
+            responses.accept(row.get().encode());
+        }
+        job.get();
+        return List.of();
+    }
+
+    List<AdminRow> delete(AdminCallService.ResponseSink responses)
+            throws IOException, InterruptedException, ExecutionException {
+        confirm(
+                "This deletes group %d and all its data, on all of its hosts."
+                        .formatted(request.group()),
+                responses);
+        host.deleteGroup(request.group()).get();
+        return List.of(AdminRow.ofReport("Group " + request.group() + " is deleted."));
+    }
+
+    List<AdminRow> removeReplica(AdminCallService.ResponseSink responses)
+            throws IOException, InterruptedException, ExecutionException {
+        confirm(
+                "This deletes the replica of group %d on host %s, and its data. Other hosts are not changed."
+                        .formatted(request.group(), host.address()),
+                responses);
+        host.removeReplica(request.group()).get();
+        return List.of(
+                AdminRow.ofReport(
+                        "Host %s has no replica of group %d."
+                                .formatted(host.address(), request.group())));
+    }
+
+    /** A repeated command must not drop the members that were added since. */
+    List<AdminRow> force(AdminCallService.ResponseSink responses)
+            throws IOException, InterruptedException, ExecutionException {
+        long group = request.group();
+        RaftNode<?> replica = host.findGroup(group).orElse(null);
+        if (replica != null && hasQuorum(replica)) {
+            if (replica.membership().voters().equals(Set.of(replica.id()))) {
+                return List.of(
+                        AdminRow.ofReport(
+                                "This replica is already the only voter of group " + group + "."));
+            }
+            throw new IOException(
+                    "group %d has a working majority, so it was not forced; use \"jangada raft move\" or \"jangada raft add-replica\""
+                            .formatted(group));
+        }
+        confirm(
+                "This makes the replica on host %s the only member of group %d. Commands that only the other replicas have are lost."
+                        .formatted(host.address(), group),
+                responses);
+        DirectoryReport survivor = host.verifyGroup(group).get();
+        String clusterId =
+                host.forceNewGroup(group, survivor.clusterId(), survivor.memberId()).get();
+        return List.of(
+                AdminRow.ofReport(
+                        "Group %d continues from index %d, with the cluster id %s."
+                                .formatted(group, survivor.lastIndex(), clusterId)));
+    }
+
+    /** It waits for the request timeout, because a group that has just restarted has no leader. */
+    private static boolean hasQuorum(RaftNode<?> replica) throws InterruptedException {
+        try {
+            replica.awaitReady(RunningMember.of(replica).requestTimeout()).get();
+            return true;
+        } catch (ExecutionException none) {
+            return false;
+        }
+    }
+
+    /** Shows what a command destroys, and throws unless the caller has confirmed it. */
+    private void confirm(String effect, AdminCallService.ResponseSink responses)
+            throws IOException {
+        responses.accept(
+                AdminRow.ofReport(
+                                effect + "\n" + AdminReports.describeReplica(host, request.group()))
+                        .encode());
+        if (!request.arguments().equals(List.of(AdminRequest.CONFIRMED))) {
+            throw new IOException("nothing was changed; repeat the command with --yes");
+        }
+    }
+}

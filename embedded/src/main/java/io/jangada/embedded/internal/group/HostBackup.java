@@ -1,0 +1,161 @@
+package io.jangada.embedded.internal.group;
+
+import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.GroupProgress;
+import io.jangada.embedded.Membership;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.internal.admin.HostBackupDirectory;
+import io.jangada.embedded.internal.admin.RestoreSettings;
+import io.jangada.embedded.internal.member.RaftExceptions;
+import io.jangada.embedded.internal.member.RunningMember;
+import io.jangada.node.storage.FileDisk;
+import io.jangada.transport.Addresses;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Backs up and restores all groups of a host, with a {@link HostBackupDirectory}. It never blocks.
+ *
+ * @param executor runs the application's callbacks
+ * @param blocking may wait for the disk
+ */
+public record HostBackup<R>(
+        HostCalls calls, ReplicaTools<R> tools, Executor executor, Executor blocking) {
+    /** Fewer than the threads that open and close replicas. */
+    private static final int FILES_MAX = 2;
+
+    /** A group without a leader takes a request timeout to fail. */
+    private static final int WAITING_MAX = 32;
+
+    public CompletableFuture<Void> backup(Path path, GroupProgress progress) {
+        HostBackupDirectory directory = new HostBackupDirectory(path);
+        TaskWindow files = new TaskWindow(FILES_MAX, executor);
+        return runBlocking(
+                        () -> {
+                            FileDisk.create(path);
+                            return tools.replicas().groups();
+                        })
+                .thenCompose(groups ->
+                        new GroupJob("the backup", progress, executor)
+                                .run(
+                                        groups,
+                                        WAITING_MAX,
+                                        group -> backup(group, directory, files)));
+    }
+
+    private CompletableFuture<Void> backup(
+            long group, HostBackupDirectory directory, TaskWindow files) {
+        RaftNode<R> node = tools.replicas().require(group);
+        return node.awaitReady(RunningMember.of(node).requestTimeout())
+                .thenCompose(ready ->
+                        files.run(() ->
+                                runStep(
+                                        group,
+                                        () -> {
+                                            directory.writeHosts(
+                                                    group, votersOf(node.membership()));
+                                            return node.backup(directory.backupOf(group));
+                                        })));
+    }
+
+    private static List<String> votersOf(Membership members) {
+        Map<Long, String> addresses = members.addresses();
+        return members.voters().stream().map(addresses::get).toList();
+    }
+
+    /**
+     * @param addresses the new {@code host:port} for each old one that changes
+     */
+    public CompletableFuture<Void> restore(
+            Path path,
+            Map<String, String> addresses,
+            RestoreSettings options,
+            GroupProgress progress) {
+        HostBackupDirectory directory = new HostBackupDirectory(path);
+        return runBlocking(() -> ownGroups(directory, addresses))
+                .thenCompose(groups ->
+                        new GroupJob("the restore", progress, executor)
+                                .run(
+                                        groups.keySet(),
+                                        FILES_MAX,
+                                        group ->
+                                                runStep(
+                                                        group,
+                                                        () ->
+                                                                tools.restoreOnce(
+                                                                        group,
+                                                                        Objects.requireNonNull(
+                                                                                groups.get(group)),
+                                                                        directory.backupOf(group),
+                                                                        options.forGroup(group)))));
+    }
+
+    /** Returns the founders of each group that this host is among. */
+    private SortedMap<Long, Addresses> ownGroups(
+            HostBackupDirectory directory, Map<String, String> addresses) throws IOException {
+        HostSettings settings = calls.settings();
+        Set<String> unused = new TreeSet<>(addresses.keySet());
+        SortedMap<Long, Addresses> own = new TreeMap<>();
+        for (Map.Entry<Long, List<String>> group : directory.read().entrySet()) {
+            group.getValue().forEach(unused::remove);
+            List<String> hosts =
+                    group.getValue().stream().map(old -> addresses.getOrDefault(old, old)).toList();
+            if (hosts.contains(settings.address())) {
+                own.put(group.getKey(), settings.founders(hosts));
+            }
+        }
+        if (!unused.isEmpty()) {
+            throw new IOException(
+                    "no group in %s was on the hosts %s; check the old addresses"
+                            .formatted(directory.path(), unused));
+        }
+        if (own.isEmpty()) {
+            throw new IOException(
+                    "no group in %s belongs on this host; if its address is new, name the old one that it replaces"
+                            .formatted(directory.path()));
+        }
+        return own;
+    }
+
+    private CompletableFuture<Void> runStep(long group, Callable<?> step) {
+        return tools.replicas()
+                .submit(group, step)
+                .thenAccept(result -> {})
+                .exceptionally(failure -> {
+                    throw calls.describeFailure(failure);
+                });
+    }
+
+    /** For a step that has no effect if it fails. */
+    private <T> CompletableFuture<T> runBlocking(Callable<T> step) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return step.call();
+                    } catch (Exception failure) {
+                        String reason =
+                                failure instanceof FileSystemException
+                                        ? failure.toString()
+                                        : failure.getMessage();
+                        throw RaftExceptions.of(
+                                FailureReason.INVALID,
+                                "host " + calls.settings().address() + ": " + reason,
+                                false,
+                                failure);
+                    }
+                },
+                blocking);
+    }
+}
