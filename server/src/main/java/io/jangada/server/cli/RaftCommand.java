@@ -1,9 +1,6 @@
 package io.jangada.server.cli;
 
 import io.jangada.embedded.BackupInfo;
-import io.jangada.embedded.BackupReport;
-import io.jangada.embedded.OfflineTools;
-import io.jangada.embedded.internal.backup.BackupWriter;
 import io.jangada.embedded.internal.remote.AdminRequest.Kind;
 import io.jangada.embedded.internal.remote.AdminRow;
 import io.jangada.server.config.StartupException;
@@ -35,7 +32,7 @@ import java.util.stream.Stream;
             "    --cacert ca.crt --cert ops.crt --key ops.key"
         },
         subcommands = {RaftCommand.MemberCommands.class, RaftVerifyCommand.class})
-public final class RaftCommand {
+public final class RaftCommand extends RaftHostCommands {
     private static final String ID = "The member's id.";
     private static final String ADDRESS = "The member's peer address, HOST:PORT.";
 
@@ -97,35 +94,6 @@ public final class RaftCommand {
         endpoint.run(Kind.READMIT, id);
     }
 
-    @Command(name = "move", description = "Moves a group's replica from one RaftHost to another.")
-    void move(
-            @Mixin RaftEndpoint endpoint,
-            @Parameters(
-                            paramLabel = "FROM",
-                            description = "Peer address of the host that has the replica.")
-                    String from,
-            @Parameters(paramLabel = "TO", description = "Peer address of the host that gets it.")
-                    String to)
-            throws StartupException {
-        endpoint.run(Kind.MOVE, from, to);
-    }
-
-    @Command(
-            name = "add-replica",
-            description = "Gives a RaftHost a replica of a group, or replaces its failed one.")
-    void addReplica(
-            @Mixin RaftEndpoint endpoint,
-            @Parameters(paramLabel = "HOST", description = "Peer address of that host.")
-                    String host)
-            throws StartupException {
-        endpoint.run(Kind.ADD_REPLICA, host);
-    }
-
-    @Command(name = "drain", description = "Makes a RaftHost hand over all its leaderships.")
-    void drain(@Mixin RaftEndpoint endpoint) throws StartupException {
-        endpoint.run(Kind.DRAIN);
-    }
-
     @Command(name = "backup", description = "Downloads a backup and checks it.")
     void backup(
             @Mixin RaftEndpoint endpoint,
@@ -143,23 +111,8 @@ public final class RaftCommand {
         BackupInfo info;
         try {
             info =
-                    BackupWriter.replace(
-                            file,
-                            (partial, out) -> {
-                                partial.toFile().deleteOnExit();
-                                endpoint.call(
-                                        local ? Kind.BACKUP_LOCAL : Kind.BACKUP,
-                                        List.of(),
-                                        piece -> out.write(piece.toArray()));
-                                BackupReport report = OfflineTools.verifyBackup(partial);
-                                return report.info()
-                                        .orElseThrow(() ->
-                                                new IOException(
-                                                        "the download is damaged: "
-                                                                + report.findings()
-                                                                        .getFirst()
-                                                                        .what()));
-                            });
+                    endpoint.download(
+                            endpoint.group(), local ? Kind.BACKUP_LOCAL : Kind.BACKUP, file);
         } catch (IOException failure) {
             throw RaftEndpoint.refusal(failure);
         }

@@ -3,7 +3,11 @@ package io.jangada.server.cli;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 
+import io.jangada.embedded.BackupInfo;
+import io.jangada.embedded.BackupReport;
+import io.jangada.embedded.OfflineTools;
 import io.jangada.embedded.internal.TlsSource;
+import io.jangada.embedded.internal.backup.BackupWriter;
 import io.jangada.embedded.internal.remote.AdminRequest;
 import io.jangada.embedded.internal.remote.AdminRow;
 import io.jangada.embedded.internal.remote.ClientRequest;
@@ -114,12 +118,42 @@ final class RaftEndpoint {
     }
 
     List<AdminRow> fetch(AdminRequest.Kind kind, Object... arguments) throws IOException {
+        return fetchFor(group(), kind, Stream.of(arguments).map(Object::toString).toList());
+    }
+
+    /** Like {@link #fetch}, for a group that the flags do not name. */
+    List<AdminRow> fetchFor(@Nullable Long target, AdminRequest.Kind kind, List<String> arguments)
+            throws IOException {
         List<AdminRow> rows = new ArrayList<>();
-        call(
-                kind,
-                Stream.of(arguments).map(Object::toString).toList(),
-                row -> rows.add(AdminRow.decode(row)));
+        call(target, kind, arguments, row -> rows.add(AdminRow.decode(row)));
         return rows;
+    }
+
+    /** Runs a command whose rows are printed as they arrive, and returns their number. */
+    int follow(AdminRequest.Kind kind, List<String> arguments) throws StartupException {
+        try (RaftProgressPrinter printer = new RaftProgressPrinter(this)) {
+            call(group(), kind, arguments, row -> printer.print(AdminRow.decode(row)));
+            return printer.count();
+        } catch (IOException failure) {
+            throw refusal(failure);
+        }
+    }
+
+    /** Replaces {@code file} only with a backup that is complete and intact. */
+    BackupInfo download(@Nullable Long target, AdminRequest.Kind kind, Path file)
+            throws IOException {
+        return BackupWriter.replace(
+                file,
+                (partial, out) -> {
+                    partial.toFile().deleteOnExit();
+                    call(target, kind, List.of(), piece -> out.write(piece.toArray()));
+                    BackupReport report = OfflineTools.verifyBackup(partial);
+                    return report.info()
+                            .orElseThrow(() ->
+                                    new IOException(
+                                            "the download is damaged: "
+                                                    + report.findings().getFirst().what()));
+                });
     }
 
     static StartupException refusal(IOException failure) {
@@ -129,8 +163,11 @@ final class RaftEndpoint {
                         : String.valueOf(failure.getMessage()));
     }
 
-    void call(
-            AdminRequest.Kind kind, List<String> arguments, AdminCallService.ResponseSink responses)
+    private void call(
+            @Nullable Long target,
+            AdminRequest.Kind kind,
+            List<String> arguments,
+            AdminCallService.ResponseSink responses)
             throws IOException {
         int seconds =
                 Objects.requireNonNullElse(
@@ -138,15 +175,9 @@ final class RaftEndpoint {
                         kind.onlyReports() ? REPORT_TIMEOUT_SECONDS : CHANGE_TIMEOUT_SECONDS);
         checkFormat();
         require(seconds > 0, "--timeout must be positive, was " + seconds);
-
+        require(target != null || !kind.needsGroup(), "--group is required");
         require(
-                group != null
-                        || (kind != AdminRequest.Kind.MOVE
-                                && kind != AdminRequest.Kind.ADD_REPLICA),
-                "--group is required");
-        require(
-                group == null
-                        || (kind != AdminRequest.Kind.DRAIN && kind != AdminRequest.Kind.GROUPS),
+                target == null || !kind.isForAllGroups(),
                 "this command is for all groups of a host, so it takes no --group");
         require(endpoint != null, "--endpoint is required: the HOST:PORT of a member's peer port");
         PeerTls tls = loadTls();
@@ -158,7 +189,7 @@ final class RaftEndpoint {
                 new AdminRequest(
                         kind,
                         cluster,
-                        Objects.requireNonNullElse(group(), ClientRequest.NO_GROUP),
+                        Objects.requireNonNullElse(target, ClientRequest.NO_GROUP),
                         arguments);
         new AdminCaller(address, tls, Duration.ofSeconds(seconds), NettyPeerSockets::new)
                 .call(request.encode(), responses);

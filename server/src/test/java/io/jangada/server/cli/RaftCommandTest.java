@@ -188,6 +188,43 @@ final class RaftCommandTest {
     }
 
     @Test
+    void operatesAHostAsAWhole() throws IOException {
+        try (var first = host("a", a)) {
+            try (var second = host("b", b)) {
+                atA(0, "create --group 7 " + a);
+                assertThat(atA(0, "evacuate " + a + " " + b)).isEqualTo("[1/1] group 7: ok\n");
+                assertThat(atA(0, "evacuate " + a + " " + b)).startsWith("No group has a replica");
+                raft(0, "add-replica --group 7 " + a + " --endpoint " + b);
+                Await.until(() -> first.status().isHealthy() && second.status().isHealthy());
+                assertThat(atA(0, "host-status")).contains("healthy true\n", "groups 1\n");
+                assertThat(atA(0, "refill " + b + " -w json")).contains("\"result\":\"ok\"");
+                assertThat(atA(1, "force --group 7 --yes")).contains("has a working majority");
+                assertThat(atA(1, "remove-replica --group 7 --yes")).contains("as a member");
+                assertThat(atA(0, "backup-host @backups")).isEqualTo("[1/1] group 7: ok\n");
+                atA(0, "drain --end");
+            }
+            Await.until(() -> !first.status().leaderlessGroups().isEmpty());
+            assertThat(atA(1, "host-status --ready"))
+                    .contains("7 leaderless it has no leader", b + " is down");
+            first.group(7).close();
+            assertThat(atA(1, "force --group 7"))
+                    .contains("only member of group 7", "repeat the command with --yes");
+            atA(0, "force --group 7 --yes");
+            assertThat(atA(0, "force --group 7 --yes")).contains("already the only voter");
+            atA(0, "reopen --group 7");
+
+            assertThat(atA(1, "delete --group 7"))
+                    .contains("deletes group 7", "has applied it up to", "--yes");
+            assertThat(first.groups()).containsOnly(7L);
+            assertThat(atA(0, "delete --group 7 --yes")).contains("Group 7 is deleted");
+            String spare = "127.0.0.1:" + FreePorts.free();
+            assertThat(atA(0, "restore-host @backups --address " + b + "=" + spare))
+                    .isEqualTo("[1/1] group 7: ok\n");
+            assertThat(first.groups()).containsOnly(7L);
+        }
+    }
+
+    @Test
     void allowsToStopAHostWhoseGroupsKeepTheirQuorum() throws IOException {
         String c = "127.0.0.1:" + FreePorts.free();
         try (var first = host("a", a);

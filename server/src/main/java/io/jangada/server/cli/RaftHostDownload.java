@@ -1,0 +1,51 @@
+package io.jangada.server.cli;
+
+import io.jangada.embedded.internal.admin.HostBackupDirectory;
+import io.jangada.embedded.internal.remote.AdminRequest;
+import io.jangada.embedded.internal.remote.AdminRow;
+import io.jangada.node.storage.FileDisk;
+
+import java.io.IOException;
+import java.util.List;
+
+/** Downloads the backups of all groups of a {@code RaftHost}. A group that fails stops no other. */
+record RaftHostDownload(RaftEndpoint endpoint, HostBackupDirectory directory) {
+    void run(RaftProgressPrinter printer) throws IOException {
+        List<AdminRow> groups = endpoint.fetch(AdminRequest.Kind.GROUPS);
+        if (groups.stream().anyMatch(row -> cell(row, "group").isEmpty())) {
+            throw new IOException("this is a single RaftNode, so use \"jangada raft backup\"");
+        }
+        FileDisk.create(directory.path());
+        int failures = 0;
+        for (int i = 0; i < groups.size(); i++) {
+            long group = Long.parseLong(cell(groups.get(i), "group"));
+            String failure = null;
+            try {
+                download(group);
+            } catch (IOException failed) {
+                failure = RaftEndpoint.refusal(failed).userMessage();
+                failures++;
+            }
+            printer.print(AdminRow.ofProgress(group, failure, i + 1, groups.size()));
+        }
+        if (failures > 0) {
+            throw new IOException(
+                    "the backup has failed for %d of %d groups; remove the cause and repeat it"
+                            .formatted(failures, groups.size()));
+        }
+    }
+
+    private void download(long group) throws IOException {
+        directory.writeHosts(
+                group,
+                endpoint.fetchFor(group, AdminRequest.Kind.MEMBERS, List.of()).stream()
+                        .filter(member -> !cell(member, "role").equals("learner"))
+                        .map(member -> cell(member, "address"))
+                        .toList());
+        endpoint.download(group, AdminRequest.Kind.BACKUP, directory.backupOf(group));
+    }
+
+    private static String cell(AdminRow row, String column) {
+        return row.cells().getOrDefault(column, "");
+    }
+}
