@@ -10,8 +10,8 @@ import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -24,27 +24,28 @@ final class LatencyTimers implements LatencyListener {
     /** For each timer. Further samples are dropped and counted. */
     static final int QUEUED_SAMPLES_MAX = 8192;
 
-    private final BlockingQueue<Long> commits = new ArrayBlockingQueue<>(QUEUED_SAMPLES_MAX);
-    private final BlockingQueue<Long> fsyncs = new ArrayBlockingQueue<>(QUEUED_SAMPLES_MAX);
+    private final BlockingQueue<Long> commits = new LinkedBlockingQueue<>(QUEUED_SAMPLES_MAX);
+    private final BlockingQueue<Long> fsyncs = new LinkedBlockingQueue<>(QUEUED_SAMPLES_MAX);
     private final AtomicLong dropped = new AtomicLong();
     private final Timer commitTimer;
     private final Timer fsyncTimer;
     private final Counter droppedCounter;
 
-    LatencyTimers(MeterRegistry registry, Tags tags, Consumer<Meter> registered) {
+    /** {@code prefix} starts the names of the meters. */
+    LatencyTimers(MeterRegistry registry, String prefix, Tags tags, Consumer<Meter> registered) {
         commitTimer =
-                timer("jangada.commit.latency", tags)
+                timer(prefix + ".commit.latency", tags)
                         .description(
                                 "Time from the leader's append of a batch of entries to its commit")
                         .register(registry);
         registered.accept(commitTimer);
         fsyncTimer =
-                timer("jangada.wal.fsync.latency", tags)
+                timer(prefix + ".wal.fsync.latency", tags)
                         .description("Time to write and fsync a batch of the write-ahead log")
                         .register(registry);
         registered.accept(fsyncTimer);
         droppedCounter =
-                Counter.builder("jangada.latency.samples.dropped")
+                Counter.builder(prefix + ".latency.samples.dropped")
                         .description("Latency samples dropped because the registry was too slow")
                         .tags(tags)
                         .register(registry);
@@ -86,6 +87,9 @@ final class LatencyTimers implements LatencyListener {
     }
 
     private static void record(BlockingQueue<Long> queue, Timer timer) {
+        if (queue.isEmpty()) {
+            return;
+        }
         List<Long> samples = new ArrayList<>();
         queue.drainTo(samples);
         samples.forEach(nanos -> timer.record(nanos, TimeUnit.NANOSECONDS));

@@ -100,7 +100,7 @@ record MemberMeters(Node<?> member, MeterRegistry registry, Tags tags, Consumer<
                 Node::isDiskFull);
     }
 
-    private static long applyLag(Status status) {
+    static long applyLag(Status status) {
         return status.commitIndex() - status.lastApplied();
     }
 

@@ -24,7 +24,8 @@ import java.util.Objects;
  *
  * <p>Every meter's name starts with {@code jangada.}, and its tags {@code raft.cluster} and {@code
  * member} tell the members in one registry apart. The member's threads never call the registry: for
- * each registry, a daemon thread updates the timers and the set of followers every 100 ms.
+ * each registry, one daemon thread updates the timers and the followers of all members every 100
+ * ms. {@link RaftHostMetrics} has the totals of a host's groups.
  *
  * <p>This class is thread-safe.
  */
