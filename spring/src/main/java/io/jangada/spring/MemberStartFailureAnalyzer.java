@@ -9,8 +9,8 @@ final class MemberStartFailureAnalyzer extends AbstractFailureAnalyzer<MemberSta
     protected FailureAnalysis analyze(Throwable rootFailure, MemberStartException cause) {
         return new FailureAnalysis(
                 "The Raft member cannot start. " + cause.getMessage(),
-                "Check the properties under jangada.node, and the files and addresses that they"
-                        + " name.",
+                "Check the properties under %s, and the files and addresses that they name."
+                        .formatted(cause.prefix()),
                 cause);
     }
 }

@@ -17,6 +17,7 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
 import java.io.IOException;
@@ -27,6 +28,7 @@ import java.io.IOException;
  */
 @AutoConfiguration
 @ConditionalOnBooleanProperty(name = "jangada.node.enabled", matchIfMissing = true)
+@Conditional(StarterConditions.OnNode.class)
 @EnableConfigurationProperties(RaftNodeProperties.class)
 public final class RaftNodeAutoConfiguration {
     RaftNodeAutoConfiguration() {}

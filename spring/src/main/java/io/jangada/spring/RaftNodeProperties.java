@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.util.unit.DataSize;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +35,10 @@ record RaftNodeProperties(
     void applyTo(RaftNodeBuilder<?> builder) {
         set("cluster", cluster, builder::cluster);
         set("self", self, builder::self);
-        set("directory", directory, text -> builder.directory(path("directory", text)));
+        set(
+                "directory",
+                directory,
+                text -> builder.directory(PropertyValues.path("directory", text)));
         set("members", members, founders -> founders.forEach(builder::member));
         set("join", join, seeds -> seeds.forEach(builder::join));
         set("listen", listen, builder::listen);
@@ -45,9 +47,9 @@ record RaftNodeProperties(
                 tls,
                 files ->
                         builder.tls(
-                                path("authority", files.authority()),
-                                path("certificate", files.certificate()),
-                                path("key", files.key())));
+                                PropertyValues.path("authority", files.authority()),
+                                PropertyValues.path("certificate", files.certificate()),
+                                PropertyValues.path("key", files.key())));
         if (plaintext) {
             builder.plaintext();
         }
@@ -58,24 +60,7 @@ record RaftNodeProperties(
     }
 
     private static <T> void set(String property, @Nullable T value, Consumer<T> setter) {
-        try {
-            if (value != null) {
-                setter.accept(value);
-            }
-        } catch (IllegalArgumentException invalid) {
-            throw new MemberStartException(PREFIX + "." + property, invalid);
-        }
-    }
-
-    private static Path path(String name, @Nullable String text) {
-        if (text == null || text.isBlank()) {
-            throw new IllegalArgumentException(name + " must be a path, but is missing or empty");
-        }
-        if (text.contains("${")) {
-            // Boot's binder keeps such text, which would become the name of a new, empty directory.
-            throw new IllegalArgumentException(name + " has an unresolved placeholder: " + text);
-        }
-        return Path.of(text);
+        PropertyValues.set(PREFIX + "." + property, value, setter);
     }
 
     private static int toInt(DataSize size) {

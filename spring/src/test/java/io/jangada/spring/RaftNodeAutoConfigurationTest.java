@@ -139,13 +139,15 @@ class RaftNodeAutoConfigurationTest {
 
     @Test
     void pageAndMetadataListEveryProperty() throws IOException {
-        List<String> properties = namesIn(RaftNodeProperties.class).toList();
+        List<String> properties =
+                Stream.concat(namesIn(RaftNodeProperties.class), namesIn(RaftHostProperties.class))
+                        .toList();
 
         assertThat(matches("../docs/spring.md", "(?m)^\\| `([a-z.-]+)`")).isEqualTo(properties);
         assertThat(
                         matches(
                                 "src/main/resources/META-INF/spring-configuration-metadata.json",
-                                "\"jangada\\.node\\.(.+?)\""))
+                                "\"jangada\\.(?:node|host)\\.(.+?)\""))
                 .isEqualTo(properties);
     }
 
