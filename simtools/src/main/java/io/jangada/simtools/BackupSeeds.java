@@ -5,7 +5,10 @@ import io.jangada.simtools.storage.RowTally;
 
 import java.util.function.Consumer;
 
-/** {@code sim --backup} and {@code sim --release}: runs seeds up to the first that fails. */
+/**
+ * {@code sim --backup}, {@code --release} and {@code --hosts}: runs seeds up to the first that
+ * fails.
+ */
 final class BackupSeeds {
     private BackupSeeds() {}
 

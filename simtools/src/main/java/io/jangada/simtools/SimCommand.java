@@ -23,6 +23,7 @@ import io.jangada.sim.world.Variant;
 import io.jangada.sim.world.World;
 import io.jangada.simtools.backup.BackupRun;
 import io.jangada.simtools.backup.BackupSimulation;
+import io.jangada.simtools.hosts.HostSimulation;
 import io.jangada.simtools.kubernetes.ReleaseSimulation;
 
 import org.jspecify.annotations.Nullable;
@@ -164,6 +165,13 @@ final class SimCommand implements Callable<Integer> {
                             + " real members.")
     boolean release;
 
+    @Option(
+            names = "--hosts",
+            description =
+                    "Simulate RaftHosts and an operator who creates, moves and deletes their groups"
+                            + " instead.")
+    boolean hosts;
+
     @Spec @Nullable CommandSpec spec;
 
     @Option(
@@ -254,6 +262,9 @@ final class SimCommand implements Callable<Integer> {
         }
         if (release) {
             return runOperator("--release", ReleaseSimulation::play);
+        }
+        if (hosts) {
+            return runOperator("--hosts", HostSimulation::play);
         }
         boolean mutating = mutants || !mutantIds.isEmpty();
         boolean whole =

@@ -13,6 +13,8 @@ public enum MutantEngine {
     BACKUP(io.jangada.simtools.backup.BackupSimulation.class.getName()),
     /** Seeds of a Helm release with real members and their continuous backup. */
     RELEASE(io.jangada.simtools.kubernetes.ReleaseSimulation.class.getName()),
+    /** Seeds of real hosts, whose operator creates, moves and deletes groups. */
+    HOSTS(io.jangada.simtools.hosts.HostSimulation.class.getName()),
 
     /** The model checker within given bounds. */
     EXPLORE(io.jangada.simtools.explore.ModelCheckerEntryPoint.class.getName()),

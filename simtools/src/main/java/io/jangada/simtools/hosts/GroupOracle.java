@@ -1,0 +1,229 @@
+package io.jangada.simtools.hosts;
+
+import static io.jangada.simtools.backup.BackupViolation.require;
+
+import io.jangada.embedded.HostStatus;
+import io.jangada.embedded.Membership;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.RaftOutcome;
+import io.jangada.embedded.RaftStatus;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/** Knows each group's members and acknowledged commands, and checks GL2 to GL4 of docs/rules.md. */
+final class GroupOracle {
+    /** Leaves the fifth survey of a stale replica time to end. */
+    private static final Duration SETTLE_TIME_MAX = Duration.ofSeconds(90);
+
+    private static final class Group {
+        final SortedSet<Long> acknowledged = new TreeSet<>();
+        SortedMap<Long, String> voters = new TreeMap<>();
+        long commitIndex;
+    }
+
+    private final HostWorld world;
+    private final SortedMap<Long, Group> groups = new TreeMap<>();
+    private long lastNumber;
+
+    GroupOracle(HostWorld world) {
+        this.world = world;
+    }
+
+    void onCreated(long group) {
+        groups.put(group, new Group());
+        observe();
+    }
+
+    /** Call it before the first attempt, which may already delete a majority. */
+    void onDeleting(long group) {
+        groups.remove(group);
+    }
+
+    List<Long> groups() {
+        return List.copyOf(groups.keySet());
+    }
+
+    private Group group(long id) {
+        return Objects.requireNonNull(groups.get(id));
+    }
+
+    /** The machines of the latest committed voters. */
+    List<SimMachine> hostsOf(long id) {
+        return world.machinesWhere(machine -> group(id).voters.containsValue(machine.address));
+    }
+
+    boolean hasWellMajority(long id) {
+        List<SimMachine> hosts = hostsOf(id);
+        return 2 * hosts.stream().filter(SimMachine::isWell).count() > hosts.size();
+    }
+
+    void observe() {
+        groups.forEach((id, group) -> {
+            for (SimMachine machine : world.machines) {
+                machine.replica(id).ifPresent(replica -> observe(group, replica));
+            }
+        });
+    }
+
+    private static void observe(Group group, RaftNode<Long> replica) {
+        RaftStatus status = replica.status();
+        if (status.isReady() && status.appliedIndex() >= group.commitIndex) {
+            Membership members = replica.membership();
+            group.commitIndex = status.appliedIndex();
+            group.voters = new TreeMap<>(members.addresses());
+            group.voters.keySet().retainAll(members.voters());
+        }
+    }
+
+    void proposeAnywhere() {
+        if (!groups.isEmpty()) {
+            long id = world.pick(groups());
+            SimMachine machine = world.pick(world.machines);
+            if (machine.isWell()) {
+                machine.replica(id)
+                        .ifPresent(replica -> {
+                            var unused = propose(group(id), replica, ++lastNumber);
+                        });
+            }
+        }
+    }
+
+    private static CompletableFuture<Boolean> propose(
+            Group group, RaftNode<Long> replica, long number) {
+        return replica.propose(NumberSet.SECOND, number)
+                .thenApply(outcome ->
+                        outcome instanceof RaftOutcome.Applied && group.acknowledged.add(number));
+    }
+
+    /**
+     * Each upgraded host proposes a command that needs version 2. All members must be connected.
+     */
+    void proposeNewCommands() {
+        groups.forEach((id, group) -> {
+            for (SimMachine machine : hostsOf(id)) {
+                if (machine.isUpgraded) {
+                    CompletableFuture<Boolean> applied =
+                            propose(group, machine.host().group(id), - ++lastNumber);
+                    world.await(machine, applied);
+                    world.count(applied.join() ? "new command applied" : "new command refused");
+                }
+            }
+        });
+    }
+
+    /** GL2, for the groups whose voters are mostly on hosts that are well. */
+    void requireCommits() {
+        groups.forEach((id, group) -> {
+            long startNanos = world.events.now();
+            while (hasWellMajority(id) && !commits(id, group)) {
+                require(
+                        world.events.now() - startNanos < SETTLE_TIME_MAX.toNanos(),
+                        "GL2",
+                        "group " + id + " commits nothing; " + describeHosts());
+                world.run(HostWorld.ELECTION_TIMEOUT);
+            }
+        });
+    }
+
+    private boolean commits(long id, Group group) {
+        SimMachine machine = world.pick(hostsOf(id).stream().filter(SimMachine::isWell).toList());
+        RaftNode<Long> replica = machine.replica(id).orElse(null);
+        if (replica == null) {
+            return false;
+        }
+        Set<Long> before = new TreeSet<>(group.acknowledged);
+        CompletableFuture<Boolean> applied = propose(group, replica, ++lastNumber);
+        if (world.await(machine, applied) != null || !applied.join()) {
+            return false;
+        }
+        before.removeAll(replica.stateMachine(NumberSet.class).numbers);
+        require(before.isEmpty(), "GL2", "group " + id + " has lost the commands " + before);
+        return true;
+    }
+
+    /** GL3: every stale replica on the machine is removed or reported in time. */
+    void requireStaleNoticed(SimMachine machine, boolean trailExists) {
+        BooleanSupplier noticed =
+                () -> {
+                    HostStatus status = machine.host().status();
+                    return staleOn(machine).stream()
+                            .allMatch(id ->
+                                    status.failedGroups().containsKey(id)
+                                            || (!trailExists
+                                                    && status.leaderlessGroups().containsKey(id)));
+                };
+        require(
+                world.runUntil(noticed, SETTLE_TIME_MAX),
+                "GL3",
+                "a stale replica stays unnoticed; " + describeHosts());
+    }
+
+    List<Long> staleOn(SimMachine machine) {
+        return machine.host().groups().stream()
+                .filter(id -> !groups.containsKey(id) || !hostsOf(id).contains(machine))
+                .toList();
+    }
+
+    /** GL4: the peers of a machine whose replicas do not run say so. */
+    void requireReportedByPeers(SimMachine lost) {
+        world.run(HostWorld.ELECTION_TIMEOUT.multipliedBy(3));
+        for (long id : groups()) {
+            List<SimMachine> hosts = hostsOf(id);
+            for (SimMachine peer : hosts) {
+                if (hosts.contains(lost) && !peer.equals(lost)) {
+                    HostStatus status = peer.host().status();
+                    require(
+                            status.degradedGroups().containsKey(id)
+                                    || status.leaderlessGroups().containsKey(id),
+                            "GL4",
+                            peer + " does not report that group " + id + " has lost a replica");
+                }
+            }
+        }
+    }
+
+    /** With all hosts well: every group commits, no stale replica is left, and all hosts say so. */
+    void settle() {
+        requireCommits();
+        require(
+                world.runUntil(
+                        () -> world.machines.stream().allMatch(each -> staleOn(each).isEmpty()),
+                        SETTLE_TIME_MAX),
+                "GL3",
+                "a stale replica is not removed; " + describeHosts());
+        require(
+                world.runUntil(
+                        () ->
+                                world.machines.stream()
+                                        .allMatch(each -> each.host().status().isHealthy()),
+                        SETTLE_TIME_MAX),
+                "GL4",
+                "a host does not become healthy; " + describeHosts());
+        world.run(HostWorld.ELECTION_TIMEOUT);
+    }
+
+    private String describeHosts() {
+        return world.machinesWhere(SimMachine::isUp).stream()
+                .map(machine -> {
+                    HostStatus status = machine.host().status();
+                    return "%s has %s, failed %s, leaderless %s, degraded %s"
+                            .formatted(
+                                    machine,
+                                    machine.host().groups(),
+                                    status.failedGroups(),
+                                    status.leaderlessGroups(),
+                                    status.degradedGroups());
+                })
+                .collect(Collectors.joining("; "));
+    }
+}

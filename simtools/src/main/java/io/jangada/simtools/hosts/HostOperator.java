@@ -1,0 +1,355 @@
+package io.jangada.simtools.hosts;
+
+import static io.jangada.simtools.backup.BackupViolation.require;
+
+import io.jangada.embedded.GroupProgress;
+import io.jangada.embedded.RaftHost;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Draws an operator's procedures. Each ends with all hosts well, and at most one replica of a group
+ * is lost at a time, so that every group must survive.
+ */
+final class HostOperator {
+    private static final int GROUPS_MAX = 4;
+    private static final String OLD_CODEC = "upgrade that host first";
+
+    private final HostWorld world;
+    private final GroupOracle oracle;
+    private final CallRunner calls;
+    private long nextGroup;
+
+    HostOperator(HostWorld world) {
+        this.world = world;
+        this.oracle = world.oracle;
+        this.calls = new CallRunner(world);
+    }
+
+    void act(int steps) {
+        int upgrades = world.choice.below(3);
+        for (SimMachine machine : world.machines) {
+            machine.isUpgraded = upgrades == 2 || (upgrades == 1 && world.choice.happens(0.7));
+            machine.start();
+        }
+        List<Runnable> procedures =
+                List.of(
+                        this::create,
+                        this::move,
+                        this::move,
+                        this::evacuate,
+                        this::drain,
+                        this::delete,
+                        this::wipeAndRefill,
+                        this::moveAwayFromAbsentHost,
+                        this::moveAwayFromAbsentHost,
+                        this::upgrade,
+                        this::restartAll,
+                        this::removeMember);
+        for (int step = 0; step < steps; step++) {
+            world.hasClients = world.choice.happens(0.5);
+            if (oracle.groups().size() < 2) {
+                create();
+            } else {
+                world.pick(procedures).run();
+            }
+            oracle.settle();
+            oracle.proposeNewCommands();
+            oracle.settle();
+        }
+    }
+
+    private List<SimMachine> draw(int count, List<SimMachine> from) {
+        List<SimMachine> rest = new ArrayList<>(from);
+        List<SimMachine> drawn = new ArrayList<>();
+        while (drawn.size() < count) {
+            drawn.add(rest.remove(world.choice.below(rest.size())));
+        }
+        return drawn;
+    }
+
+    private static List<String> addresses(List<SimMachine> machines) {
+        return machines.stream().map(machine -> machine.address).toList();
+    }
+
+    private static boolean areWell(List<SimMachine> machines) {
+        return machines.stream().allMatch(SimMachine::isWell);
+    }
+
+    private List<SimMachine> outside(long group) {
+        return world.machinesWhere(machine -> !oracle.hostsOf(group).contains(machine));
+    }
+
+    private List<Long> groupsOn(SimMachine machine) {
+        return oracle.groups().stream()
+                .filter(group -> oracle.hostsOf(group).contains(machine))
+                .toList();
+    }
+
+    /** A group may refuse a host with the first codec, and must then be left as it is. */
+    private static @Nullable String codecRefusalOf(List<SimMachine> targets) {
+        return targets.stream().allMatch(target -> target.isUpgraded) ? null : OLD_CODEC;
+    }
+
+    private void create() {
+        if (oracle.groups().size() == GROUPS_MAX) {
+            return;
+        }
+        long group = nextGroup++;
+        List<SimMachine> hosts = draw(world.choice.happens(0.15) ? 1 : 3, world.machines);
+        world.count("creation");
+        calls.runUnderFault(
+                new OperatorCall(
+                        "create group " + group + " on " + hosts,
+                        world.pick(world.machines),
+                        host -> host.createGroup(group, addresses(hosts)),
+                        () -> areWell(hosts),
+                        "already exists",
+                        () -> {}));
+        oracle.onCreated(group);
+        require(
+                world.runUntil(
+                        () -> Set.copyOf(oracle.hostsOf(group)).equals(Set.copyOf(hosts)),
+                        Duration.ofSeconds(30)),
+                "GL1",
+                "group " + group + " does not run after its creation");
+    }
+
+    private OperatorCall moveOf(long group, SimMachine caller, SimMachine from, SimMachine to) {
+        int size = oracle.hostsOf(group).size();
+        return new OperatorCall(
+                "move group " + group + " from " + from + " to " + to,
+                caller,
+                host -> host.moveReplica(group, from.address, to.address),
+                () -> to.isWell() && oracle.hasWellMajority(group),
+                codecRefusalOf(List.of(to)),
+                () -> {
+                    List<SimMachine> hosts = oracle.hostsOf(group);
+                    require(
+                            hosts.size() == size && hosts.contains(to) && !hosts.contains(from),
+                            "GL1",
+                            "after the move, group " + group + " is on " + hosts);
+                });
+    }
+
+    private void move() {
+        long group = world.pick(oracle.groups());
+        List<SimMachine> hosts = oracle.hostsOf(group);
+        world.count("move");
+        calls.runUnderFault(
+                moveOf(group, world.pick(hosts), world.pick(hosts), world.pick(outside(group))));
+    }
+
+    private void evacuate() {
+        SimMachine from = world.pick(world.machines);
+        List<SimMachine> targets = draw(3, world.machinesWhere(other -> !other.equals(from)));
+        world.count("evacuation");
+        calls.runUnderFault(
+                new OperatorCall(
+                        "evacuate " + from + " to " + targets,
+                        world.pick(world.machines),
+                        host -> host.evacuate(from.address, addresses(targets), GroupProgress.NONE),
+                        () ->
+                                areWell(targets)
+                                        && groupsOn(from).stream()
+                                                .allMatch(oracle::hasWellMajority),
+                        codecRefusalOf(targets),
+                        () ->
+                                require(
+                                        groupsOn(from).isEmpty(),
+                                        "GL1",
+                                        from + " keeps the groups " + groupsOn(from))));
+    }
+
+    private void drain() {
+        SimMachine machine = world.pick(world.machines);
+        List<Long> shared =
+                groupsOn(machine).stream()
+                        .filter(group -> oracle.hostsOf(group).size() > 1)
+                        .toList();
+        Supplier<List<Long>> led =
+                () ->
+                        shared.stream()
+                                .filter(group -> machine.host().group(group).status().isLeader())
+                                .toList();
+        world.run(Duration.ofSeconds(30));
+        List<Long> ledBefore = led.get();
+        world.count("drain");
+        calls.runUnderFault(
+                new OperatorCall(
+                        "drain",
+                        machine,
+                        RaftHost::drain,
+                        () -> shared.stream().allMatch(oracle::hasWellMajority),
+                        null,
+                        () ->
+                                require(
+                                        led.get().isEmpty(),
+                                        "GL1",
+                                        "the drained " + machine + " leads " + led.get())));
+        machine.host().endDrain();
+        require(
+                world.runUntil(() -> led.get().containsAll(ledBefore), Duration.ofMinutes(3)),
+                "GL1",
+                "the leaderships " + ledBefore + " do not return to " + machine);
+    }
+
+    private void delete() {
+        long group = world.pick(oracle.groups());
+        List<SimMachine> hosts = oracle.hostsOf(group);
+        oracle.onDeleting(group);
+        world.count("deletion");
+        calls.runUnderFault(
+                new OperatorCall(
+                        "delete group " + group,
+                        world.pick(hosts),
+                        host -> host.deleteGroup(group),
+                        () -> areWell(hosts),
+                        null,
+                        () -> {}));
+    }
+
+    private void wipeAndRefill() {
+        SimMachine machine = world.pick(world.machines);
+        if (groupsOn(machine).stream().anyMatch(group -> oracle.hostsOf(group).size() == 1)) {
+            return;
+        }
+        world.count("refill");
+        machine.wipe();
+        machine.isUpgraded |= world.machines.stream().anyMatch(other -> other.isUpgraded);
+        machine.start();
+        oracle.requireReportedByPeers(machine);
+        // The wiped host knows no group, so the call goes to a host of each.
+        for (long group : groupsOn(machine)) {
+            List<SimMachine> peers =
+                    oracle.hostsOf(group).stream().filter(host -> !host.equals(machine)).toList();
+            OperatorCall refill =
+                    new OperatorCall(
+                            "refill " + machine,
+                            world.pick(peers),
+                            host -> host.refill(machine.address, GroupProgress.NONE),
+                            () -> true,
+                            null,
+                            () -> {});
+            if (world.choice.happens(0.5)) {
+                world.pick(world.machines).files.changesUntilCrash =
+                        (int) world.choice.spread(1, 120);
+                calls.attempt(refill);
+                world.machines.forEach(SimMachine::heal);
+            }
+            calls.runToEnd(refill);
+        }
+    }
+
+    /**
+     * Moves a group's replica off an absent host, and then also the others that this host knows.
+     */
+    private void moveAwayFromAbsentHost() {
+        long group = world.pick(oracle.groups());
+        List<SimMachine> first = draw(oracle.hostsOf(group).size(), oracle.hostsOf(group));
+        if (first.size() == 1) {
+            return;
+        }
+        SimMachine absent = first.getFirst();
+        calls.afflict(
+                absent,
+                world.pick(
+                        List.of(
+                                CallRunner.Trouble.CRASHED,
+                                CallRunner.Trouble.PAUSED,
+                                CallRunner.Trouble.ISOLATED)));
+        List<SimMachine> targets = draw(3, outside(group));
+        int moves = world.choice.happens(0.6) ? 3 : 1;
+        for (int i = 0; i < moves; i++) {
+            if (!calls.runToEnd(moveOf(group, first.getLast(), first.get(i), targets.get(i)))) {
+                break;
+            }
+            world.run(HostWorld.ELECTION_TIMEOUT);
+        }
+        if (oracle.hostsOf(group).contains(absent)) {
+            absent.heal();
+            return;
+        }
+        world.count("return of a stale replica");
+        returnAfterAbsence(absent, group, first.subList(1, 3));
+    }
+
+    private void returnAfterAbsence(SimMachine absent, long group, List<SimMachine> formerPeers) {
+        // The operator's obvious cleanup, at any time. Whatever it answers, the group must survive.
+        OperatorCall cleanup =
+                new OperatorCall(
+                        "delete group " + group,
+                        absent,
+                        host -> host.deleteGroup(group),
+                        () -> false,
+                        null,
+                        () -> {});
+        List<SimMachine> away =
+                switch (world.choice.below(3)) {
+                    case 0 -> formerPeers;
+                    case 1 -> oracle.hostsOf(group);
+                    default -> List.of();
+                };
+        away.forEach(machine -> machine.setIsolated(true));
+        absent.heal();
+        if (world.choice.happens(0.5)) {
+            oracle.requireStaleNoticed(
+                    absent, /* trailExists= */ Collections.disjoint(away, formerPeers));
+        }
+        if (world.choice.happens(0.3)) {
+            world.count("local removal");
+            calls.runToEnd(
+                    new OperatorCall(
+                            "remove the replica of group " + group,
+                            absent,
+                            host -> host.removeReplica(group),
+                            () -> true,
+                            null,
+                            () -> {}));
+        } else if (world.choice.happens(0.5)) {
+            calls.attempt(cleanup);
+        }
+        world.machines.forEach(SimMachine::heal);
+        if (world.choice.happens(0.5)) {
+            oracle.settle();
+        }
+        world.count("deletion at a stale replica");
+        calls.attempt(cleanup);
+    }
+
+    private void upgrade() {
+        SimMachine machine = world.pick(world.machines);
+        world.count("upgrade");
+        machine.isUpgraded = true;
+        machine.stop();
+        machine.start();
+    }
+
+    /** All hosts crash, and one finds a damaged catalog entry. */
+    private void restartAll() {
+        world.count("restart of all hosts");
+        world.run(Duration.ofSeconds(world.choice.between(0, 5)));
+        world.machines.forEach(SimMachine::crash);
+        long group = world.pick(oracle.groups());
+        world.pick(oracle.hostsOf(group)).damageEntry(group);
+        world.machines.forEach(SimMachine::start);
+    }
+
+    private void removeMember() {
+        long group = world.pick(oracle.groups());
+        SimMachine member = world.pick(oracle.hostsOf(group));
+        world.count("local removal of a member");
+        String failure = world.await(member, member.host().removeReplica(group));
+        require(
+                failure != null,
+                "GL2",
+                member + " has removed its replica of group " + group + ", which is a member");
+    }
+}

@@ -1,0 +1,163 @@
+package io.jangada.simtools.hosts;
+
+import static io.jangada.simtools.backup.BackupViolation.require;
+
+import static java.util.Objects.requireNonNull;
+
+import io.jangada.embedded.RaftHost;
+import io.jangada.embedded.RaftHostBuilder;
+import io.jangada.embedded.RaftNode;
+import io.jangada.embedded.RaftNodeBuilder;
+import io.jangada.embedded.internal.group.GroupLimits;
+import io.jangada.embedded.internal.group.HostAccess;
+import io.jangada.sim.chance.KeyedRandom;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** A machine, whose process is a real {@link RaftHost}. */
+final class SimMachine {
+    final String address;
+    SimHostFiles files = new SimHostFiles(this);
+    boolean isIsolated;
+
+    /** Its factory and its state machines throw. */
+    boolean isBroken;
+
+    /** It has version 2 of the codec from its next start on. */
+    boolean isUpgraded;
+
+    private final HostWorld world;
+    private @Nullable SimProcess process;
+    private @Nullable RaftHost<Long> host;
+
+    SimMachine(HostWorld world, String address) {
+        this.world = world;
+        this.address = address;
+    }
+
+    @Nullable SimProcess process() {
+        return process;
+    }
+
+    boolean isUp() {
+        return process != null && process.isAlive();
+    }
+
+    boolean isWell() {
+        return isUp()
+                && !requireNonNull(process).isPaused()
+                && !isIsolated
+                && !isBroken
+                && !files.isFull;
+    }
+
+    RaftHost<Long> host() {
+        return requireNonNull(host);
+    }
+
+    Optional<RaftNode<Long>> replica(long group) {
+        return isUp() && host != null ? host.findGroup(group) : Optional.empty();
+    }
+
+    /** Starts the process unless it runs. */
+    void start() {
+        if (isUp()) {
+            return;
+        }
+        if (process != null) {
+            files.afterCrash(world.choice, /* powerCut= */ world.choice.happens(0.5));
+        }
+        world.trace(this + " starts");
+        host = null;
+        process = new SimProcess(world, this, KeyedRandom.of(world.choice.bits(), "process", 0));
+        boolean upgraded = isUpgraded;
+        RaftHostBuilder<Long> builder =
+                RaftHost.<Long>builder(replica -> newReplica(upgraded))
+                        .cluster("simulated")
+                        .directory(Path.of("/simulated"))
+                        .address(address)
+                        .electionTimeout(HostWorld.ELECTION_TIMEOUT)
+                        .memoryBudget(GroupLimits.BUDGET_BYTES_MIN);
+        try {
+            host = HostAccess.start(builder, process);
+        } catch (IOException refused) {
+            require(false, "I21", this + " does not start: " + refused);
+        }
+    }
+
+    private RaftNodeBuilder<Long> newReplica(boolean upgraded) throws IOException {
+        if (isBroken) {
+            throw new IOException("the application is broken");
+        }
+        RaftNodeBuilder<Long> builder = RaftNode.builder(new NumberSet(upgraded, () -> isBroken));
+        return world.takesFrequentSnapshots
+                ? builder.snapshotAfterEntries(10).retainedEntries(1)
+                : builder;
+    }
+
+    void crash() {
+        if (isUp()) {
+            world.trace(this + " crashes");
+            requireNonNull(process).die();
+        }
+    }
+
+    void crashInOperation() {
+        world.count("crash within a step");
+        crash();
+    }
+
+    void stop() {
+        world.trace(this + " stops");
+        host().close();
+        requireNonNull(process).die();
+    }
+
+    void setPaused(boolean paused) {
+        requireNonNull(process).setPaused(paused);
+    }
+
+    void setIsolated(boolean isolated) {
+        isIsolated = isolated;
+        world.network.onChanged();
+    }
+
+    /** Damages the catalog of a machine that has crashed, and keeps its page cache. */
+    void damageEntry(long group) {
+        files.afterCrash(world.choice, /* powerCut= */ false);
+        files.damageEntry(group, world.choice);
+        process = null;
+    }
+
+    void wipe() {
+        crash();
+        world.trace(this + " loses its disk");
+        files = new SimHostFiles(this);
+    }
+
+    /** Ends all its troubles, and reopens the replicas that have failed meanwhile. */
+    void heal() {
+        boolean wasSick = isBroken || files.isFull;
+        isBroken = false;
+        files.isFull = false;
+        files.changesUntilCrash = -1;
+        setIsolated(false);
+        start();
+        setPaused(false);
+        if (wasSick) {
+            world.run(HostWorld.ELECTION_TIMEOUT);
+            host().failedGroups()
+                    .keySet()
+                    .forEach(group -> world.await(this, host().reopenGroup(group)));
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "host " + address;
+    }
+}

@@ -1,0 +1,180 @@
+package io.jangada.simtools.hosts;
+
+import io.jangada.embedded.internal.group.HostFiles;
+import io.jangada.embedded.internal.group.HostPlatform;
+import io.jangada.embedded.internal.group.HostSettings;
+import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.node.Chance;
+import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.thread.PartRunner;
+import io.jangada.node.internal.thread.PartScheduler;
+import io.jangada.raft.Check;
+import io.jangada.sim.chance.Choice;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/** One start of a host: its threads, clock and randomness, and its part of the network. */
+final class SimProcess implements HostPlatform, HostEnvironment.Timer {
+    /** No wait within a host is longer. */
+    private static final long WAIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+
+    /** Unwinds a process that has died in the middle of a call. */
+    static final class DeathException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    final SimMachine machine;
+    final SimLoop raftLoop;
+
+    /** Verifies hellos, and opens and closes the replicas, whose transports wait for it. */
+    final SimLoop blockingLoop;
+
+    final SimLoop workerLoop;
+    final SimSockets sockets;
+    final Choice choice;
+
+    private final HostWorld world;
+    private final List<EventQueue.Event> held = new ArrayList<>();
+    private boolean alive = true;
+    private boolean paused;
+
+    SimProcess(HostWorld world, SimMachine machine, Choice choice) {
+        this.world = world;
+        this.machine = machine;
+        this.choice = choice;
+        this.raftLoop = new SimLoop(this, world.events);
+        this.blockingLoop = new SimLoop(this, world.events);
+        this.workerLoop = new SimLoop(this, world.events);
+        this.sockets = new SimSockets(world, this);
+    }
+
+    boolean isAlive() {
+        return alive;
+    }
+
+    boolean isPaused() {
+        return paused;
+    }
+
+    void die() {
+        alive = false;
+        world.network.onChanged();
+    }
+
+    void setPaused(boolean next) {
+        paused = next;
+        if (!paused) {
+            held.forEach(world.events::resume);
+            held.clear();
+        }
+        world.network.onChanged();
+    }
+
+    boolean holdIfPaused(EventQueue.Event event) {
+        return paused && held.add(event);
+    }
+
+    void onUncaught(RuntimeException thrown) {
+        if (alive) {
+            world.onUncaught(thrown);
+        }
+    }
+
+    /** Blocks one of this process's threads, while the rest of the world runs. */
+    void await(Future<?> event) {
+        world.events.runUntil(() -> event.isDone() || !alive, WAIT_NANOS_MAX);
+        if (!alive) {
+            throw new DeathException();
+        }
+        Check.that(event.isDone(), "a thread of a host waits for good");
+    }
+
+    @Override
+    public Future<?> schedule(Runnable task, long delay, TimeUnit unit) {
+        return world.events.schedule(workerLoop, unit.toNanos(delay), task);
+    }
+
+    @Override
+    public Future<?> scheduleOn(
+            ScheduledExecutorService loop, Runnable task, long delay, TimeUnit unit) {
+        return world.events.schedule((SimLoop) loop, unit.toNanos(delay), task);
+    }
+
+    @Override
+    public void join(CompletableFuture<?> event) {
+        await(event);
+    }
+
+    @Override
+    public HostFiles lockFiles(HostSettings settings) {
+        return machine.files;
+    }
+
+    @Override
+    public Threads newThreads(HostSettings settings) {
+        return new Threads(
+                new HostEnvironment(
+                        new SimScheduler(settings.limits().budget()),
+                        this,
+                        () -> sockets.forGroup(0)),
+                workerLoop,
+                blockingLoop,
+                blockingLoop,
+                (log, starter) -> log.startOnOneThread(starter, () -> false),
+                () -> {});
+    }
+
+    @Override
+    public Network newNetwork(HostSettings settings) {
+        return sockets;
+    }
+
+    private final class SimScheduler implements PartScheduler, Chance {
+        private final HostBudget budget;
+
+        SimScheduler(HostBudget budget) {
+            this.budget = budget;
+        }
+
+        @Override
+        public long now() {
+            return world.events.now();
+        }
+
+        @Override
+        public HostBudget budget() {
+            return budget;
+        }
+
+        @Override
+        public PartRunner newRunner(
+                String memberId,
+                BiConsumer<String, Throwable> onFailure,
+                @Nullable ScheduledExecutorService loop) {
+            return new SimPartRunner(SimProcess.this, onFailure);
+        }
+
+        @Override
+        public Chance newChance() {
+            return this;
+        }
+
+        @Override
+        public long bits() {
+            return choice.bits() | 1;
+        }
+
+        @Override
+        public long draw(long min, long max) {
+            return choice.between(min, max);
+        }
+    }
+}
