@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 
 import java.io.BufferedReader;
 import java.io.Closeable;
+import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -61,6 +63,24 @@ public final class ChildJvm implements Closeable {
             Class<?> main,
             String... arguments)
             throws IOException {
+        return startWith(label, directory, wrapper, options, List.of(), main, arguments);
+    }
+
+    /** Like the method above, with classes that replace those of this class path. */
+    public static ChildJvm startWith(
+            String label,
+            Path directory,
+            List<String> wrapper,
+            List<String> options,
+            List<Path> overrides,
+            Class<?> main,
+            String... arguments)
+            throws IOException {
+        String classPath =
+                Stream.concat(
+                                overrides.stream().map(Path::toString),
+                                Stream.of(System.getProperty("java.class.path")))
+                        .collect(Collectors.joining(File.pathSeparator));
         List<String> command = new ArrayList<>(wrapper);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(options);
@@ -73,7 +93,7 @@ public final class ChildJvm implements Closeable {
                         // Otherwise jraft's RPC layer logs into the user's home directory.
                         "-Dsofa.middleware.log.disable=true",
                         "-cp",
-                        System.getProperty("java.class.path"),
+                        classPath,
                         main.getName()));
         command.addAll(List.of(arguments));
         Path log = directory.resolve(label + ".log");

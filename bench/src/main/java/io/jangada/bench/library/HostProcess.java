@@ -21,12 +21,30 @@ final class HostProcess implements Closeable {
     private final ChildJvm child;
 
     HostProcess(Path parent, int index, List<String> addresses, int groups) throws IOException {
+        this(parent, index, addresses, groups, List.of(), List.of());
+    }
+
+    /**
+     * @param wrapper a command prefix
+     * @param library the classes of another release; empty for this one
+     */
+    HostProcess(
+            Path parent,
+            int index,
+            List<String> addresses,
+            int groups,
+            List<String> wrapper,
+            List<Path> library)
+            throws IOException {
         String label = "host" + index;
         directory = parent.resolve(label);
         child =
-                ChildJvm.start(
+                ChildJvm.startWith(
                         label,
                         parent,
+                        wrapper,
+                        List.of(),
+                        library,
                         HostProcess.class,
                         directory.toString(),
                         addresses.get(index),

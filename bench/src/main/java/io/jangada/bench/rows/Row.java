@@ -63,6 +63,7 @@ public enum Row {
     RANGES("lists, counts, locks and watched updates", Scenarios::ranges),
     RATE("commands per second over many groups", Scenarios::groupRate),
     HOSTS("hosts that are idle, killed and restarted", Scenarios::hosts),
+    HOST_RESTART("the restart of a host with idle groups", Scenarios::hostRestart),
     CAPACITY("far more data than memory", Scenarios::capacity),
     MICRO("JMH microbenchmarks", Scenarios::micro);
 

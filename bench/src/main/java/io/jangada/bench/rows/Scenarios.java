@@ -21,6 +21,7 @@ import io.jangada.bench.faults.Fault;
 import io.jangada.bench.faults.FaultSandbox;
 import io.jangada.bench.library.GroupRateBench;
 import io.jangada.bench.library.HostBench;
+import io.jangada.bench.library.HostRestartBench;
 import io.jangada.bench.library.LibraryBench;
 import io.jangada.bench.library.LibraryReport;
 import io.jangada.bench.load.ClosedLoopLoad;
@@ -322,6 +323,13 @@ final class Scenarios {
                     "--times must be from 1 to %d, was %d".formatted(GROUPS_MAX / groups, times));
         }
         return run.folder.use(new HostBench(groups, times, run.settings.seconds(WARMUP))::run);
+    }
+
+    static List<Figure> hostRestart(BenchRun run) throws IOException, InterruptedException {
+        return run.folder.use(
+                new HostRestartBench(
+                                run.settings.count(Flag.GROUPS), run.settings.file(Flag.BASELINE))
+                        ::run);
     }
 
     static List<Figure> capacity(BenchRun run) throws IOException, InterruptedException {

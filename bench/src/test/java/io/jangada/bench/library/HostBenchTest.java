@@ -2,11 +2,14 @@ package io.jangada.bench.library;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.bench.report.Figure;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.List;
 
 @Tag("long")
 final class HostBenchTest {
@@ -19,6 +22,15 @@ final class HostBenchTest {
                 .extracting(figure -> figure.metric().name())
                 .containsExactly(
                         "threads", "heap", "disk", "CPU", "until every group has taken a write");
+    }
+
+    @Test
+    @Tag("slow")
+    void countsTheFsyncsOfARestart() throws Exception {
+        List<Figure> figures = new HostRestartBench(6, null).run(directory);
+
+        assertThat(figures).hasSize(3);
+        assertThat(figures.get(1).ourMedian()).isPositive();
     }
 
     @Test
