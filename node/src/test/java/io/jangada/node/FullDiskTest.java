@@ -97,6 +97,21 @@ class FullDiskTest {
     }
 
     @Test
+    void transferWithoutTargetPassesOverFullDisk() {
+        VirtualMember leader = world.leader();
+        VirtualMember full = world.follower();
+        world.priorities.put(full.id, 9);
+        full.disk.full = true;
+        fill();
+        world.run(SECOND);
+        CompletableFuture<TransferOutcome> done = leader.member.transferLeadership(null);
+        world.until(done::isDone);
+
+        assertThat(done.join()).isInstanceOf(TransferOutcome.Transferred.class);
+        assertThat(world.leader()).isNotIn(leader, full);
+    }
+
+    @Test
     @DisplayName(
             "R15: a target with a full disk declines leadership, and the next is tried at once")
     void leadershipMovesToMemberWithFreeSpace() {

@@ -1,5 +1,6 @@
 package io.jangada.bench.library;
 
+import java.time.Duration;
 import io.jangada.bench.cluster.ChildJvm;
 
 import java.io.BufferedReader;
@@ -83,6 +84,13 @@ final class HostProcess implements Closeable {
             }
             return Long.parseLong(line.split("\t", 2)[0]) << 10;
         }
+    }
+
+    /** Whether the shared log has taken no write for so long, and a checkpoint has emptied it. */
+    boolean hasEmptyLogFor(Duration time) {
+        long writtenMillis = directory.resolve("log/redo").toFile().lastModified();
+        return directory.resolve("log/checkpoint").toFile().lastModified() >= writtenMillis
+                && System.currentTimeMillis() - writtenMillis >= time.toMillis();
     }
 
     void kill() throws InterruptedException {

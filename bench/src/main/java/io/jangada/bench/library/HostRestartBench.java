@@ -1,5 +1,6 @@
 package io.jangada.bench.library;
 
+import io.jangada.bench.cluster.Polling;
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.Figure;
 import io.jangada.bench.report.Metric;
@@ -26,6 +27,8 @@ public record HostRestartBench(int groups, @Nullable Path baseline) {
 
     /** Longer than the shared log waits before the checkpoint of an idle host. */
     private static final Duration IDLE = Duration.ofSeconds(4);
+
+    private static final long IDLE_TIMEOUT_SECONDS = 300;
 
     /**
      * @param laterFsyncs those that follow within {@link #IDLE}
@@ -121,7 +124,8 @@ public record HostRestartBench(int groups, @Nullable Path baseline) {
     private static void killWhenIdle(HostProcess victim, HostProcess first, HostProcess second)
             throws IOException, InterruptedException {
         victim.awaitReady();
-        Thread.sleep(IDLE);
+        // Leaders return to a host for a while, and a checkpoint follows their writes.
+        Polling.untilTrue("the host did not become idle", IDLE_TIMEOUT_SECONDS, () -> victim.hasEmptyLogFor(IDLE));
         victim.kill();
         Thread.sleep(IDLE);
         first.awaitReady();

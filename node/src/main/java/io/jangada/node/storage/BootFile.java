@@ -112,13 +112,15 @@ public final class BootFile {
             DualCopyFile.create(disk, FILE, contents);
             sequence++;
         } else if (disk instanceof SparseDisk shared && shared.canWait()) {
+            // Many threads record their own boots together, but few serve all handshakes.
+            boolean urgent = stored == null || sequence != stored.sequence();
             sequence++; // A failed write may still take effect.
             shared.writeAndWait(
                     new Disk.Operation.Write(
                             FILE,
                             List.of(
                                     new Disk.Piece(0, contents.encode(0)),
-                                    new Disk.Piece(MetadataBlock.BYTES, contents.encode(1)))));
+                                    new Disk.Piece(MetadataBlock.BYTES, contents.encode(1)))), urgent);
         } else {
             // A killed process may have left the best copy, or the file's name, without an fsync.
             if (stored != null && sequence == stored.sequence()) {

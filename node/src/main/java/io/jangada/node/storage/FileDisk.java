@@ -1,5 +1,6 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.disk.DirectoryEntries;
 import io.jangada.node.internal.disk.DirectReader;
 import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.node.internal.disk.UninterruptibleFile;
@@ -142,17 +143,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public List<String> list() throws IOException {
-        return list(directory);
-    }
-
-    /** The names of the files in {@code directory}, sorted. */
-    static List<String> list(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(Files::isRegularFile)
-                    .map(file -> String.valueOf(file.getFileName()))
-                    .sorted()
-                    .toList();
-        }
+        return new DirectoryEntries(directory).list();
     }
 
     @Override
@@ -242,15 +233,7 @@ public final class FileDisk implements Disk {
     public void rename(String from, String to) throws IOException {
         closeChannel(from);
         closeChannel(to);
-        try {
-            Files.move(
-                    directory.resolve(from),
-                    directory.resolve(to),
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
-        } catch (IOException failure) {
-            throw DiskErrors.classify(failure);
-        }
+        new DirectoryEntries(directory).rename(from, to);
     }
 
     @Override
@@ -264,11 +247,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public void delete(String file) throws IOException {
-        try {
-            Files.delete(directory.resolve(file));
-        } catch (IOException failure) {
-            throw DiskErrors.classify(failure); // A copy-on-write file system needs room to delete.
-        }
+        new DirectoryEntries(directory).delete(file);
         // Close last: a reader may have just opened the file, and an open file keeps its disk
         // space.
         closeChannel(file);

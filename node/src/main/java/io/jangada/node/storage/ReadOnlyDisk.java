@@ -1,5 +1,6 @@
 package io.jangada.node.storage;
 
+import io.jangada.node.internal.disk.DirectoryEntries;
 import io.jangada.node.internal.disk.UninterruptibleFile;
 
 import java.io.IOException;
@@ -39,7 +40,7 @@ public final class ReadOnlyDisk implements Disk {
 
     @Override
     public List<String> list() throws IOException {
-        return FileDisk.list(directory);
+        return new DirectoryEntries(directory).list();
     }
 
     @Override

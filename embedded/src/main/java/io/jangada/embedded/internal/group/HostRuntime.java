@@ -34,9 +34,6 @@ public final class HostRuntime<R> {
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
     private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(5);
 
-    /** While the replicas open, the shared log makes one fsync in this time for all of them. */
-    private static final Duration STARTUP_BATCH_INTERVAL = Duration.ofMillis(20);
-
     public final CallbackExecutor callbacks;
     public final RequestGate gate;
     public final HostedReplicas<R> replicas;
@@ -81,13 +78,9 @@ public final class HostRuntime<R> {
     }
 
     private void openReplicas() {
-        storage.log()
-                .setBatchInterval(
-                        Math.min(
-                                STARTUP_BATCH_INTERVAL.toNanos(),
-                                settings.electionTimeout().toNanos() / 20));
+        StartupPacer pacer = new StartupPacer(storage.log(), gate, settings.electionTimeout(), storage.catalog().replicas().size());
         replicas.openAll(threads.startup(), () -> serving.complete(calls));
-        storage.log().setBatchInterval(0);
+        pacer.onOpened(replicas.nodes().values());
         staleReplicas.start();
         LOG.log(
                 Level.INFO,

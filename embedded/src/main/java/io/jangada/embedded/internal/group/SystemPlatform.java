@@ -28,7 +28,7 @@ public class SystemPlatform implements HostPlatform {
     private static final int LIFECYCLE_THREADS = 4;
 
     /** So many replicas share each fsync of a start. The threads end soon afterwards. */
-    private static final int STARTUP_THREADS = 16;
+    private static final int STARTUP_THREADS = 32;
 
     private static final int LIFECYCLE_THREADS_MAX = 256;
     private static final Duration LIFECYCLE_CHECK_INTERVAL = Duration.ofMillis(500);

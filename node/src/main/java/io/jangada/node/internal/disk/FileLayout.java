@@ -1,5 +1,6 @@
 package io.jangada.node.internal.disk;
 
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
@@ -26,7 +27,7 @@ public final class FileLayout {
     private FileLayout() {}
 
     public static String segmentFile(long number) {
-        return PREFIX + String.format("%016x", number);
+        return PREFIX + HexFormat.of().toHexDigits(number);
     }
 
     /** The number of a segment file, or null for any other file. */

@@ -1,6 +1,5 @@
 package io.jangada.node.internal.disk;
 
-import io.jangada.client.Operation;
 import io.jangada.node.storage.Disk;
 
 import org.jspecify.annotations.Nullable;
@@ -34,8 +33,10 @@ public interface SparseDisk extends Disk {
     /**
      * Like {@link #submit}, but blocks until the write is durable, which takes no fsync of its own.
      * After a failure the write may still take effect, before any later one.
+     *
+     * @param urgent whether the write must not wait for others to join its batch
      */
-    void writeAndWait(Operation.Write write) throws IOException;
+    void writeAndWait(Disk.Operation.Write write, boolean urgent) throws IOException;
 
     /** Why the disk takes no more writes, or null while it does. */
     @Nullable IOException failure();

@@ -42,6 +42,7 @@ final class RedoAppender implements Part {
     private BatchHeader header = BatchHeader.NONE;
     private boolean writing;
     private volatile long intervalNanos;
+    private volatile boolean urgent;
     private long writtenAtNanos;
 
     /** The batch that a full disk has refused. It is written again, whole and in its place. */
@@ -84,9 +85,17 @@ final class RedoAppender implements Part {
         wake.run();
     }
 
+    /** Has the writes that are queued now written without waiting for the interval. */
+    void skipInterval() {
+        if (intervalNanos > 0) {
+            urgent = true;
+            wake.run();
+        }
+    }
+
     private long nanosUntilBatch() {
         long interval = intervalNanos;
-        return interval == 0 ? 0 : Math.max(0, interval - (nanoTime.getAsLong() - writtenAtNanos));
+        return interval == 0 || urgent ? 0 : Math.max(0, interval - (nanoTime.getAsLong() - writtenAtNanos));
     }
 
     @Override
@@ -108,6 +117,7 @@ final class RedoAppender implements Part {
             complete(queue.remove(), failure);
             return true;
         }
+        urgent = false;
         RedoCheckpointer.Position start = checkpointer.start();
         RedoCheckpointer.Position end = checkpointer.end();
         long room = (start.block() + ring.blocks() - end.block()) * RedoRing.PAYLOAD_BYTES;

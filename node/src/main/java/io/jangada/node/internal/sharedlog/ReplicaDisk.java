@@ -57,10 +57,13 @@ final class ReplicaDisk implements SparseDisk {
     }
 
     @Override
-    public void writeAndWait(Operation.Write write) throws IOException {
+    public void writeAndWait(Operation.Write write, boolean urgent) throws IOException {
         requireLock();
         CompletableFuture<Optional<IOException>> outcome = new CompletableFuture<>();
         appender.submit(writes, write, failure -> outcome.complete(Optional.ofNullable(failure)));
+        if (urgent) {
+            appender.skipInterval();
+        }
         for (int stalls = 0; !outcome.isDone(); ) {
             if (!waiter.awaitProgress(outcome)) {
                 requireLock();

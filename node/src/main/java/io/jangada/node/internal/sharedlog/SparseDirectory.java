@@ -1,5 +1,9 @@
 package io.jangada.node.internal.sharedlog;
 
+import io.jangada.node.internal.disk.DirectoryEntries;
+import io.jangada.node.storage.DurableText;
+import io.jangada.node.storage.BootFile;
+import java.nio.file.Files;
 import io.jangada.node.internal.disk.DirectReader;
 import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.node.internal.disk.UninterruptibleFile;
@@ -26,16 +30,18 @@ final class SparseDirectory implements Disk {
     private final Path directory;
     private final DescriptorCache descriptors;
     private final DirectReader directReader;
-
-    /** Does the operations that keep no file open. */
-    private final Disk names;
+    private final DirectoryEntries names;
 
     SparseDirectory(Path directory, DescriptorCache descriptors, DirectReader directReader)
             throws IOException {
         this.directory = directory;
         this.descriptors = descriptors;
         this.directReader = directReader;
-        this.names = FileDisk.open(directory);
+        this.names = new DirectoryEntries(directory);
+        // Whoever wrote a boot had made the directory's name durable before.
+        if (!Files.exists(directory.resolve(BootFile.FILE))) {
+            FileDisk.create(directory);
+        }
         // A late read may have reopened a file of an earlier directory of this name.
         descriptors.evict(directory);
     }
@@ -113,7 +119,7 @@ final class SparseDirectory implements Disk {
 
     @Override
     public void forceDirectory() throws IOException {
-        names.forceDirectory();
+        DurableText.force(directory);
     }
 
     @Override
@@ -166,8 +172,6 @@ final class SparseDirectory implements Disk {
 
     @Override
     public void close() throws IOException {
-        try (names) {
-            descriptors.evict(directory);
-        }
+        descriptors.evict(directory);
     }
 }

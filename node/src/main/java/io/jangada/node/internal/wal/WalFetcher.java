@@ -28,6 +28,10 @@ import java.util.concurrent.ArrayBlockingQueue;
  */
 public final class WalFetcher {
     private static final int READ_BYTES = 256 << 10;
+
+    /** A small entry in a block of its own, and a block for a record that follows it. */
+    private static final int PADDED_ENTRY_BYTES = 8 << 10;
+
     private static final int RUNS_MAX = 1024;
 
     private final WalContext wal;
@@ -100,8 +104,14 @@ public final class WalFetcher {
             request.finish();
             return true;
         }
-        read(request, runs, runs.getFirst().offset(), READ_BYTES);
+        read(request, runs, runs.getFirst().offset(), firstReadBytes(request, runs.getFirst()));
         return true;
+    }
+
+    /** One of many members allocates each read, and usually wants a few small entries. */
+    private int firstReadBytes(Request request, WalEntryIndex.Run run) {
+        long entries = Math.min(request.last - run.first(), READ_BYTES) + 1;
+        return wal.budget().isShared() ? (int) Math.min(READ_BYTES, entries * PADDED_ENTRY_BYTES) : READ_BYTES;
     }
 
     private void read(Request request, List<WalEntryIndex.Run> runs, int offset, int bytes) {

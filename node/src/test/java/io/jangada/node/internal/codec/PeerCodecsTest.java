@@ -33,6 +33,16 @@ final class PeerCodecsTest {
     }
 
     @Test
+    void refusesAdmittedVersionOnceMostVotersLackIt() {
+        codecs.expectAdvertisements();
+        codecs.onAdvertised(SECOND, NEW);
+        assertThat(codecs.admit(2)).isTrue();
+        codecs.onAdvertised(SECOND, OLD);
+        codecs.onAdvertised(THIRD, OLD);
+        assertThatThrownBy(() -> codecs.admit(2)).hasMessageContaining("member 2 has version 1");
+    }
+
+    @Test
     void oldMemberHoldsVersionBackUntilItIsRemoved() {
         codecs.expectAdvertisements();
         codecs.onAdvertised(SECOND, NEW);
