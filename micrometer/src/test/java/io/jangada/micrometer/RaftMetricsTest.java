@@ -332,7 +332,7 @@ class RaftMetricsTest {
 
     @Test
     void dropsAndCountsSamplesBeyondTheLimit() {
-        LatencyTimers timers = new LatencyTimers(registry, Tags.empty(), _ -> {});
+        LatencyTimers timers = new LatencyTimers(registry, "jangada", Tags.empty(), _ -> {});
         for (int i = 0; i < LatencyTimers.QUEUED_SAMPLES_MAX + 3; i++) {
             timers.committed(1_000_000);
         }

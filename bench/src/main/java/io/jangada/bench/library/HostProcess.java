@@ -1,6 +1,5 @@
 package io.jangada.bench.library;
 
-import java.time.Duration;
 import io.jangada.bench.cluster.ChildJvm;
 
 import java.io.BufferedReader;
@@ -8,6 +7,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /** Runs one {@link BenchHost} in a JVM of its own. */

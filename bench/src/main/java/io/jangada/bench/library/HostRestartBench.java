@@ -125,7 +125,10 @@ public record HostRestartBench(int groups, @Nullable Path baseline) {
             throws IOException, InterruptedException {
         victim.awaitReady();
         // Leaders return to a host for a while, and a checkpoint follows their writes.
-        Polling.untilTrue("the host did not become idle", IDLE_TIMEOUT_SECONDS, () -> victim.hasEmptyLogFor(IDLE));
+        Polling.untilTrue(
+                "the host did not become idle",
+                IDLE_TIMEOUT_SECONDS,
+                () -> victim.hasEmptyLogFor(IDLE));
         victim.kill();
         Thread.sleep(IDLE);
         first.awaitReady();

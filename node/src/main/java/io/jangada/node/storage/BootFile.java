@@ -120,7 +120,8 @@ public final class BootFile {
                             FILE,
                             List.of(
                                     new Disk.Piece(0, contents.encode(0)),
-                                    new Disk.Piece(MetadataBlock.BYTES, contents.encode(1)))), urgent);
+                                    new Disk.Piece(MetadataBlock.BYTES, contents.encode(1)))),
+                    urgent);
         } else {
             // A killed process may have left the best copy, or the file's name, without an fsync.
             if (stored != null && sequence == stored.sequence()) {

@@ -1,7 +1,7 @@
 package io.jangada.node.storage;
 
-import io.jangada.node.internal.disk.DirectoryEntries;
 import io.jangada.node.internal.disk.DirectReader;
+import io.jangada.node.internal.disk.DirectoryEntries;
 import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.node.internal.disk.UninterruptibleFile;
 
@@ -17,7 +17,6 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
@@ -27,7 +26,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 
 /**
  * A {@link Disk} backed by a directory of the file system. All operations run on the calling

@@ -78,7 +78,12 @@ public final class HostRuntime<R> {
     }
 
     private void openReplicas() {
-        StartupPacer pacer = new StartupPacer(storage.log(), gate, settings.electionTimeout(), storage.catalog().replicas().size());
+        StartupPacer pacer =
+                new StartupPacer(
+                        storage.log(),
+                        gate,
+                        settings.electionTimeout(),
+                        storage.catalog().replicas().size());
         replicas.openAll(threads.startup(), () -> serving.complete(calls));
         pacer.onOpened(replicas.nodes().values());
         staleReplicas.start();

@@ -1,12 +1,14 @@
 package io.jangada.embedded.internal.group;
 
-import java.util.Collection;
-import java.time.Duration;
-import java.util.List;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.node.internal.sharedlog.SharedLog;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+
 /**
  * Spaces the batches of the shared log while a host's replicas open and catch up, so that they
  * share its fsyncs. The interval shrinks with the number of those that are not ready yet.
@@ -40,14 +42,25 @@ final class StartupPacer {
         List<RaftNode<?>> waiting =
                 reviewsLeft == 0 || gate.stopped() != null
                         ? List.of()
-                        : replicas.stream().filter(replica -> !replica.node().readiness().isReady()).toList();
+                        : replicas.stream()
+                                .filter(replica -> !replica.node().readiness().isReady())
+                                .toList();
         pace(waiting.size());
         if (!waiting.isEmpty()) {
-            var unused = gate.environment().timer().schedule(() -> review(waiting, reviewsLeft - 1), electionTimeout.toNanos() / 2, TimeUnit.NANOSECONDS);
+            var unused =
+                    gate.environment()
+                            .timer()
+                            .schedule(
+                                    () -> review(waiting, reviewsLeft - 1),
+                                    electionTimeout.toNanos() / 2,
+                                    TimeUnit.NANOSECONDS);
         }
     }
 
     private void pace(int replicas) {
-        log.setBatchInterval(Math.min(INTERVAL_PER_REPLICA.toNanos() * replicas, electionTimeout.toNanos() / INTERVALS_PER_ELECTION_TIMEOUT_MIN));
+        log.setBatchInterval(
+                Math.min(
+                        INTERVAL_PER_REPLICA.toNanos() * replicas,
+                        electionTimeout.toNanos() / INTERVALS_PER_ELECTION_TIMEOUT_MIN));
     }
 }

@@ -1,11 +1,12 @@
 package io.jangada.node.internal.disk;
 
-import java.nio.file.Files;
 import java.io.IOException;
-import java.util.List;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.stream.Stream;
+
 /** Lists, renames and deletes the files of a real directory, and keeps none of them open. */
 public record DirectoryEntries(Path directory) {
     /** The names of the files, sorted. */

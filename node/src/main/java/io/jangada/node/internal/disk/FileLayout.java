@@ -1,9 +1,9 @@
 package io.jangada.node.internal.disk;
 
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 

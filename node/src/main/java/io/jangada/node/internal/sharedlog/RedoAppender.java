@@ -95,7 +95,9 @@ final class RedoAppender implements Part {
 
     private long nanosUntilBatch() {
         long interval = intervalNanos;
-        return interval == 0 || urgent ? 0 : Math.max(0, interval - (nanoTime.getAsLong() - writtenAtNanos));
+        return interval == 0 || urgent
+                ? 0
+                : Math.max(0, interval - (nanoTime.getAsLong() - writtenAtNanos));
     }
 
     @Override

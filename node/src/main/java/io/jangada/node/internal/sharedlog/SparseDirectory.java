@@ -1,17 +1,17 @@
 package io.jangada.node.internal.sharedlog;
 
-import io.jangada.node.internal.disk.DirectoryEntries;
-import io.jangada.node.storage.DurableText;
-import io.jangada.node.storage.BootFile;
-import java.nio.file.Files;
 import io.jangada.node.internal.disk.DirectReader;
+import io.jangada.node.internal.disk.DirectoryEntries;
 import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.node.internal.disk.UninterruptibleFile;
+import io.jangada.node.storage.BootFile;
 import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.DurableText;
 import io.jangada.node.storage.FileDisk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;

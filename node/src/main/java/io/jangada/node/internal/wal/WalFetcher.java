@@ -111,7 +111,9 @@ public final class WalFetcher {
     /** One of many members allocates each read, and usually wants a few small entries. */
     private int firstReadBytes(Request request, WalEntryIndex.Run run) {
         long entries = Math.min(request.last - run.first(), READ_BYTES) + 1;
-        return wal.budget().isShared() ? (int) Math.min(READ_BYTES, entries * PADDED_ENTRY_BYTES) : READ_BYTES;
+        return wal.budget().isShared()
+                ? (int) Math.min(READ_BYTES, entries * PADDED_ENTRY_BYTES)
+                : READ_BYTES;
     }
 
     private void read(Request request, List<WalEntryIndex.Run> runs, int offset, int bytes) {
