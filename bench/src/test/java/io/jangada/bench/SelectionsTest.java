@@ -81,7 +81,7 @@ final class SelectionsTest {
     void selectsRowsByLabelInTableOrder() {
         assertThat(select("targets", "--row", "put-100,idle"))
                 .containsExactly(Row.IDLE, Row.PUT_100);
-        assertThat(select("groups")).containsExactly(Row.RATE, Row.HOSTS);
+        assertThat(select("groups")).containsExactly(Row.RATE, Row.HOSTS, Row.HOST_RESTART);
         assertThat(select("counts", "--record")).containsExactly(Row.COUNTS);
         assertThatThrownBy(() -> select("targets", "--row", "micro"))
                 .hasMessageContainingAll("\"micro\"", "put-1, floor, get-1");

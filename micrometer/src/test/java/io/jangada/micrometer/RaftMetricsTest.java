@@ -86,7 +86,7 @@ class RaftMetricsTest {
 
     private static boolean hasUpdateThread() {
         return Thread.getAllStackTraces().keySet().stream()
-                .anyMatch(thread -> thread.getName().equals("jangada-metrics-1"));
+                .anyMatch(thread -> thread.getName().equals("jangada-metrics"));
     }
 
     @Test
@@ -303,7 +303,7 @@ class RaftMetricsTest {
                 });
         try (RaftMetrics _ = bind(leader, blocking)) {
             propose(leader);
-            assertThat(blockedThread.join()).isEqualTo("jangada-metrics-1");
+            assertThat(blockedThread.join()).isEqualTo("jangada-metrics");
             for (int i = 0; i < 10; i++) {
                 propose(leader);
             }

@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -73,6 +74,10 @@ final class ApiComparison {
         options.setClassPathMode(ClassPathMode.TWO_SEPARATE_CLASSPATHS);
         options.setOldClassPath(List.of(released.toString()));
         options.setNewClassPath(List.of(current.toString()));
+        // The starter's types carry Spring's annotations, which this module does not have.
+        options.getIgnoreMissingClasses()
+                .setIgnoreMissingClassRegularExpression(
+                        List.of(Pattern.compile("org\\.springframework\\..*")));
         return new JarArchiveComparator(options)
                 .compare(
                         new JApiCmpArchive(released.toFile(), "released"),
