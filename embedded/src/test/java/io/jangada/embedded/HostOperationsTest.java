@@ -180,5 +180,30 @@ class HostOperationsTest {
         }
         assertThat(hosts.host(3).groups()).hasSize(GROUPS);
         assertSums(hosts.host(3));
+        addresses.remove(before.getLast());
+        HostTestBase.assertFails(
+                first.restore(backup, addresses, RestoreOptions.DEFAULT, GroupProgress.NONE),
+                "for 6 of 6 groups",
+                "already restored here",
+                before.getLast());
+    }
+
+    @Test
+    void survivorOfAForcedGroupRemovesItsReplicaAndGetsANewOne() throws IOException {
+        try (var hosts = startWithGroups(3)) {
+            RaftHost<Long> forced = hosts.host(1);
+            hosts.stop(2);
+            hosts.stop(3);
+            DirectoryReport survivor = forced.verifyGroup(1).join();
+            forced.forceNewGroup(1, survivor.clusterId(), survivor.memberId()).join();
+            RaftHost<Long> other = hosts.restart(2);
+
+            other.removeReplica(1).join();
+            forced.addReplica(1, other.address()).join();
+
+            assertThat(other.group(1).cluster()).isEqualTo(forced.group(1).cluster());
+            assertThat(forced.group(1).membership().voters()).hasSize(2);
+            assertSums(other);
+        }
     }
 }

@@ -97,7 +97,7 @@ public final class FileDisk implements Disk {
             syncParentOf(directory.toRealPath());
             return;
         }
-        Path parent = directory.getParent();
+        Path parent = directory.toAbsolutePath().getParent();
         if (parent == null) {
             throw new NoSuchFileException(directory.toString());
         }

@@ -533,4 +533,15 @@ final class DiskRulesTest {
             copy.putInt(MetadataBlock.BYTES - 4, FileLayout.crc(copy, 0, MetadataBlock.BYTES - 4));
         }
     }
+
+    @Test
+    void createsARelativeDirectoryWithoutAParentInItsPath() throws IOException {
+        Path relative = Path.of("created-by-" + ProcessHandle.current().pid());
+        try {
+            FileDisk.create(relative);
+            assertThat(relative).isDirectory();
+        } finally {
+            Files.deleteIfExists(relative);
+        }
+    }
 }

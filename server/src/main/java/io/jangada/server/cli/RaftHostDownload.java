@@ -15,6 +15,9 @@ record RaftHostDownload(RaftEndpoint endpoint, HostBackupDirectory directory) {
         if (groups.stream().anyMatch(row -> cell(row, "group").isEmpty())) {
             throw new IOException("this is a single RaftNode, so use \"jangada raft backup\"");
         }
+        if (groups.isEmpty()) {
+            throw new IOException("this host has no group, so nothing was saved");
+        }
         FileDisk.create(directory.path());
         int failures = 0;
         for (int i = 0; i < groups.size(); i++) {

@@ -191,6 +191,8 @@ final class RaftCommandTest {
     void operatesAHostAsAWhole() throws IOException {
         try (var first = host("a", a)) {
             try (var second = host("b", b)) {
+                assertThat(atA(1, "refill " + b)).contains("has no group and may not know");
+                assertThat(atA(1, "backup-host @backups")).contains("nothing was saved");
                 atA(0, "create --group 7 " + a);
                 assertThat(atA(0, "evacuate " + a + " " + b)).isEqualTo("[1/1] group 7: ok\n");
                 assertThat(atA(0, "evacuate " + a + " " + b)).startsWith("No group has a replica");
@@ -199,13 +201,14 @@ final class RaftCommandTest {
                 assertThat(atA(0, "host-status")).contains("healthy true\n", "groups 1\n");
                 assertThat(atA(0, "refill " + b + " -w json")).contains("\"result\":\"ok\"");
                 assertThat(atA(1, "force --group 7 --yes")).contains("has a working majority");
-                assertThat(atA(1, "remove-replica --group 7 --yes")).contains("as a member");
+                assertThat(atA(1, "remove-replica --group 7")).contains("as a member");
                 assertThat(atA(0, "backup-host @backups")).isEqualTo("[1/1] group 7: ok\n");
                 atA(0, "drain --end");
             }
             Await.until(() -> !first.status().leaderlessGroups().isEmpty());
             assertThat(atA(1, "host-status --ready"))
                     .contains("7 leaderless it has no leader", b + " is down");
+            assertThat(atA(1, "remove-replica --group 7")).contains("can be lost", "--yes");
             first.group(7).close();
             assertThat(atA(1, "force --group 7"))
                     .contains("only member of group 7", "repeat the command with --yes");

@@ -2,6 +2,7 @@ package io.jangada.embedded.internal.admin;
 
 import io.jangada.embedded.DirectoryReport;
 import io.jangada.embedded.GroupProgress;
+import io.jangada.embedded.HostStatus;
 import io.jangada.embedded.RaftHost;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.RestoreOptions;
@@ -57,7 +58,7 @@ record HostCommands(RaftHost<?> host, AdminRequest request) {
 
     List<AdminRow> create() throws InterruptedException, ExecutionException {
         host.createGroup(request.group(), request.arguments()).get();
-        return List.of(groupRow().with("hosts", String.join(",", request.arguments())));
+        return List.of(groupRow().with("hosts", String.join(" ", request.arguments())));
     }
 
     List<AdminRow> reopen() throws InterruptedException, ExecutionException {
@@ -71,12 +72,33 @@ record HostCommands(RaftHost<?> host, AdminRequest request) {
     List<AdminRow> evacuate(AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
         List<String> targets = request.arguments().stream().skip(1).toList();
-        return follow(progress -> host.evacuate(request.argument(0), targets, progress), responses);
+        boolean isOwn = request.argument(0).equals(host.address());
+        return relocate(
+                progress -> host.evacuate(request.argument(0), targets, progress),
+                isOwn,
+                responses);
     }
 
     List<AdminRow> refill(AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
-        return follow(progress -> host.refill(request.argument(0), progress), responses);
+        return relocate(
+                progress -> host.refill(request.argument(0), progress),
+                /* knowsAll= */ false,
+                responses);
+    }
+
+    /** A host without groups may find none only because it knows no other host to ask. */
+    private List<AdminRow> relocate(
+            Function<GroupProgress, CompletableFuture<Void>> start,
+            boolean knowsAll,
+            AdminCallService.ResponseSink responses)
+            throws IOException, InterruptedException, ExecutionException {
+        if (follow(start, responses) == 0 && !knowsAll && host.groups().isEmpty()) {
+            throw new IOException(
+                    "no group of host %s was found, but the called host has no group and may not know; call one that shared a group with it"
+                            .formatted(request.argument(0)));
+        }
+        return List.of();
     }
 
     /**
@@ -98,14 +120,15 @@ record HostCommands(RaftHost<?> host, AdminRequest request) {
         for (int i = 5; i < request.arguments().size(); i += 2) {
             addresses.put(request.argument(i), request.argument(i + 1));
         }
-        return follow(
+        follow(
                 progress ->
                         host.restore(Path.of(request.argument(0)), addresses, options, progress),
                 responses);
+        return List.of();
     }
 
-    /** Sends a row for each group. The job continues if the caller goes away. */
-    private static List<AdminRow> follow(
+    /** Sends a row for each group, and counts them. The job continues if the caller goes away. */
+    private static int follow(
             Function<GroupProgress, CompletableFuture<Void>> start,
             AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
@@ -122,11 +145,13 @@ record HostCommands(RaftHost<?> host, AdminRequest request) {
                                                         done,
                                                         total))))
                         .whenComplete((none, failure) -> rows.add(Optional.empty()));
+        int count = 0;
         for (Optional<AdminRow> row = rows.take(); row.isPresent(); row = rows.take()) {
             responses.accept(row.get().encode());
+            count++;
         }
         job.get();
-        return List.of();
+        return count;
     }
 
     List<AdminRow> delete(AdminCallService.ResponseSink responses)
@@ -141,8 +166,18 @@ record HostCommands(RaftHost<?> host, AdminRequest request) {
 
     List<AdminRow> removeReplica(AdminCallService.ResponseSink responses)
             throws IOException, InterruptedException, ExecutionException {
+        HostStatus status = host.status();
+        if (host.findGroup(request.group()).isPresent()
+                && !status.failedGroups().containsKey(request.group())
+                && !status.leaderlessGroups().containsKey(request.group())) {
+            throw new IOException(
+                    "group %d has a leader, and this replica as a member, so it was not removed; use \"jangada raft move\" or \"jangada raft members remove\""
+                            .formatted(request.group()));
+        }
         confirm(
-                "This deletes the replica of group %d on host %s, and its data. Other hosts are not changed."
+                ("This deletes the replica of group %d on host %s, and its data. Other hosts are"
+                     + " not changed. If the group's other hosts are only down, it is still a"
+                     + " voter, and acknowledged commands can be lost.")
                         .formatted(request.group(), host.address()),
                 responses);
         host.removeReplica(request.group()).get();

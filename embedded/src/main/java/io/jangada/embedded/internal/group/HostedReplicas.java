@@ -390,6 +390,7 @@ public final class HostedReplicas<R> {
                     describe(group),
                     wasAbsent ? CatalogEntry.State.STALE : CatalogEntry.State.REMOVED);
             deleteUnlisted(group);
+            opener.log(group).log(Level.INFO, "deleted the replica that the group has removed");
         } else if (RunningMember.of(node).hasFailed()) {
             stop(group, "has failed");
         } else if (opener.leadership().isDraining()) {

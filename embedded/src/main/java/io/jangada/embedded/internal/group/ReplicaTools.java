@@ -21,6 +21,7 @@ import io.jangada.transport.Addresses;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -91,12 +92,31 @@ public record ReplicaTools<R>(
             BackupInfo backup = BackupCheck.of(file).requireSound();
             if (present.isOf(options.clusterId(opener.settings().nameOf(group), backup))) {
                 if (present.isLive()) {
+                    requireSameFounders(present, founders);
                     replicas.open(group);
                 }
                 return backup;
             }
         }
         return restore(group, founders, file, options);
+    }
+
+    /** Replicas with different founders refuse each other. A replica that has joined has none. */
+    private static void requireSameFounders(CatalogEntry present, Addresses founders) {
+        List<String> before =
+                present.record().knownMembers().stream()
+                        .flatMap(member -> member.peerUrls().stream())
+                        .sorted()
+                        .toList();
+        List<String> wanted =
+                founders.urls().values().stream().flatMap(List::stream).sorted().toList();
+        if (present.record().mode() == ClusterRecord.Mode.BEGUN && !before.equals(wanted)) {
+            throw GroupCoordinator.invalid(
+                    present.group(),
+                    ("was already restored here for the hosts %s, not for %s. If that was a"
+                         + " mistake, start this host on an empty directory, and restore again")
+                            .formatted(PeerUrls.toAddresses(before), PeerUrls.toAddresses(wanted)));
+        }
     }
 
     public BackupInfo restore(long group, Addresses founders, Path file, RestoreSettings options)
