@@ -73,6 +73,11 @@ class FoundingTest {
         Await.until(text, () -> cluster.node(id).status().readiness().reason().contains(text));
     }
 
+    /** The advice of a member that only waits also speaks of lost data, but of a majority's. */
+    private void awaitObjection(long id) {
+        awaitReason(id, "member " + id + " has lost its data");
+    }
+
     private long countLines(String text) {
         return lines.stream().filter(line -> line.contains(text)).count();
     }
@@ -86,7 +91,7 @@ class FoundingTest {
         cluster.stop(3);
         for (long id = 2; id <= 3; id++) {
             cluster.start(onNewDisk(id));
-            awaitReason(id, "has lost its data");
+            awaitObjection(id);
         }
 
         cluster.stop(1);
@@ -143,7 +148,7 @@ class FoundingTest {
         for (int start = 0; start < 2; start++) {
             cluster.stop(1);
             cluster.start(cluster.founder(1, 1).directory(root.resolve("wiped")));
-            awaitReason(1, "has lost its data");
+            awaitObjection(1);
             assertThat(cluster.node(1).propose(Counter.add(1)).join())
                     .isInstanceOf(RaftOutcome.Rejected.class);
         }

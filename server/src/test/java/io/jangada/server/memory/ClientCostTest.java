@@ -252,7 +252,7 @@ final class ClientCostTest {
 
     /**
      * The heap belongs to the whole JVM, where a thread or a cache of an earlier test may end at
-     * any time. A measurement therefore counts only if the next one confirms it.
+     * any time. A measurement therefore counts only if it confirms an earlier one.
      *
      * @param otherBytes what other connections hold while these clients connect
      */
@@ -261,12 +261,12 @@ final class ClientCostTest {
         List<Cost> costs = new ArrayList<>();
         while (costs.size() < MEASUREMENTS_MAX) {
             Cost cost = measureOnce(count, secure, otherBytes, script);
-            if (!costs.isEmpty() && Math.abs(costs.getLast().heap - cost.heap) < cost.heap / 100) {
+            if (costs.stream().anyMatch(other -> Math.abs(other.heap - cost.heap) < cost.heap / 100)) {
                 return cost;
             }
             costs.add(cost);
         }
-        throw new AssertionError("no two measurements in a row agree: " + costs);
+        throw new AssertionError("no two measurements agree: " + costs);
     }
 
     /** Measures what the member frees when the clients leave, while their own objects stay. */
