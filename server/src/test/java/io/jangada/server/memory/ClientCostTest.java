@@ -261,7 +261,8 @@ final class ClientCostTest {
         List<Cost> costs = new ArrayList<>();
         while (costs.size() < MEASUREMENTS_MAX) {
             Cost cost = measureOnce(count, secure, otherBytes, script);
-            if (costs.stream().anyMatch(other -> Math.abs(other.heap - cost.heap) < cost.heap / 100)) {
+            if (costs.stream()
+                    .anyMatch(other -> Math.abs(other.heap - cost.heap) < cost.heap / 100)) {
                 return cost;
             }
             costs.add(cost);
