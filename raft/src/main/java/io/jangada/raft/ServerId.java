@@ -16,6 +16,17 @@ public record ServerId(long value) implements Comparable<ServerId> {
         return Long.compareUnsigned(value, other.value);
     }
 
+    // The generated methods go through method handles, which are slow until they are compiled.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof ServerId id && id.value == value;
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(value);
+    }
+
     /** Returns the id in lowercase hexadecimal, as etcd prints member ids. */
     @Override
     public String toString() {

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
@@ -19,6 +20,7 @@ import java.util.zip.CRC32C;
  */
 public final class LibraryRecords {
     private static final String HEADER = "jangada embedded 1";
+    private static final Pattern NEWER_HEADER = Pattern.compile("jangada embedded [2-9]");
     private static final int FIXED_LINES = 6;
 
     /** A longer member list is replaced by its digest, to fit the handshake. */
@@ -70,7 +72,7 @@ public final class LibraryRecords {
         if (header.startsWith("jangada cluster ")) {
             throw new IllegalArgumentException("was written by a Jangada server, not by RaftNode");
         }
-        if (header.matches("jangada embedded [2-9]")) {
+        if (NEWER_HEADER.matcher(header).matches()) {
             throw new IllegalArgumentException("was written by a newer release of Jangada");
         }
         if (!header.equals(HEADER)

@@ -16,6 +16,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -188,7 +189,7 @@ public final class HostDirectory implements HostFiles {
         FileDisk.create(groups());
         try (Stream<Path> all = Files.list(groups())) {
             return all.map(each -> each.getFileName().toString())
-                    .filter(name -> name.matches("[0-9]{1,19}"))
+                    .filter(Pattern.compile("[0-9]{1,19}").asMatchPredicate())
                     .map(Long::parseUnsignedLong)
                     .toList();
         }

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /** Constants and helpers of the segment file format: alignment, file names and checksum mixing. */
@@ -23,6 +24,7 @@ public final class FileLayout {
     public static final String DISCARDED_PREFIX = "cut-";
 
     private static final String PREFIX = "segment-";
+    private static final Pattern SEGMENT = Pattern.compile(PREFIX + "[0-9a-f]{16}");
 
     private FileLayout() {}
 
@@ -32,7 +34,7 @@ public final class FileLayout {
 
     /** The number of a segment file, or null for any other file. */
     public static @Nullable Long segmentNumber(String file) {
-        if (!file.matches(PREFIX + "[0-9a-f]{16}")) {
+        if (!SEGMENT.matcher(file).matches()) {
             return null;
         }
         return Long.parseUnsignedLong(file.substring(PREFIX.length()), 16);

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -18,9 +19,11 @@ import java.util.stream.Collectors;
  * @param names returns a member's name, or an empty string if it has none
  */
 public record MemberNames(Function<ServerId, String> names) {
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
+
     /** For example {@code n1 (8e9e05c52164694d)}, or {@code member 3} without a name. */
     String of(ServerId member) {
-        String name = names.apply(member).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
+        String name = CONTROL.matcher(names.apply(member)).replaceAll("?");
         String plain = "member " + member;
         if (name.equals(plain) || name.startsWith(plain + " ")) {
             return name; // It shows the id already.

@@ -8,6 +8,7 @@ import io.jangada.node.storage.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,7 +21,7 @@ record SpillFiles(Disk disk) {
     private static final String PREFIX = "spill-";
 
     private static String name(long replicaKey) {
-        return PREFIX + "%016x".formatted(replicaKey);
+        return PREFIX + HexFormat.of().toHexDigits(replicaKey);
     }
 
     boolean has(long replicaKey) throws IOException {

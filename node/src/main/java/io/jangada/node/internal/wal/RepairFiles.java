@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
@@ -33,6 +34,7 @@ import java.util.zip.CRC32C;
  */
 public final class RepairFiles {
     private static final String PREFIX = "repaired-";
+    private static final Pattern NAME = Pattern.compile(PREFIX + "[0-7][0-9a-f]{15}");
     private static final String TMP_FILE = "repaired.tmp";
 
     /** Salts the checksums in place of a segment number, which is never negative. */
@@ -88,7 +90,7 @@ public final class RepairFiles {
     }
 
     public static boolean isRepairFile(String file) {
-        return file.matches(PREFIX + "[0-7][0-9a-f]{15}");
+        return NAME.matcher(file).matches();
     }
 
     /** Finds the intact copies among {@code files}, which are sorted. Changes nothing. */

@@ -1,10 +1,15 @@
 package io.jangada.transport.internal.codec;
 
 import io.jangada.transport.Address;
+import io.jangada.transport.Addresses;
 import io.jangada.transport.TransportLimits;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The constants and methods of the peer protocol. {@code transport/DESIGN.md} describes the wire
@@ -47,6 +52,11 @@ public final class PeerProtocol {
     /** The most bytes of UTF-8 in the initial cluster, which is sent in a header. */
     public static final int INITIAL_CLUSTER_BYTES_MAX = 16 << 10;
 
+    /** Every hello and configuration of a host's groups repeats the same few URLs. */
+    private static final Map<String, Address> PARSED_URLS = new ConcurrentHashMap<>();
+
+    private static final int PARSED_URLS_MAX = 128;
+
     private PeerProtocol() {}
 
     /** The size in bytes of the largest gRPC message. */
@@ -56,6 +66,15 @@ public final class PeerProtocol {
 
     /** Parses URLs, skipping invalid ones. */
     public static List<Address> parseUrls(List<String> memberUrls) {
-        return memberUrls.stream().map(Address::of).filter(Objects::nonNull).toList();
+        return memberUrls.stream().map(PeerProtocol::parseUrl).filter(Objects::nonNull).toList();
+    }
+
+    private static @Nullable Address parseUrl(String url) {
+        if (PARSED_URLS.size() >= PARSED_URLS_MAX) {
+            PARSED_URLS.clear();
+        }
+        return url.length() > Addresses.URL_BYTES_MAX
+                ? Address.of(url)
+                : PARSED_URLS.computeIfAbsent(url, Address::of);
     }
 }

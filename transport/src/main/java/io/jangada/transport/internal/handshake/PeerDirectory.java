@@ -194,10 +194,11 @@ public final class PeerDirectory {
      * leader.
      */
     private void dropUnverifiedAddresses() {
-        if (isLeaderKnown()) {
-            advertised
-                    .entrySet()
-                    .removeIf(each -> !each.getValue().verified() && !each.getKey().equals(leader));
+        if (isLeaderKnown()
+                && advertised
+                        .entrySet()
+                        .removeIf(each ->
+                                !each.getValue().verified() && !each.getKey().equals(leader))) {
             publishView(view.members, view.ownUrls, view.peers);
         }
     }
