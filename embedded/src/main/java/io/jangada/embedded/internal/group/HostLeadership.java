@@ -11,6 +11,7 @@ import io.jangada.node.internal.protocol.placement.LeaderPreference;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class HostLeadership {
     private volatile boolean draining;
+    private volatile boolean starting;
 
     boolean isDraining() {
         return draining;
@@ -28,8 +30,31 @@ public final class HostLeadership {
         draining = true;
     }
 
-    void endDrain() {
-        draining = false;
+    void endDrain(Map<Long, ? extends RaftNode<?>> replicas) {
+        if (draining) {
+            draining = false;
+            replicas.forEach(HostLeadership::claimIfPreferred);
+        }
+    }
+
+    /** Keeps the leaders of other hosts from handing over to this one. */
+    void beginStart() {
+        starting = true;
+    }
+
+    void endStart(Map<Long, ? extends RaftNode<?>> replicas) {
+        if (starting) {
+            starting = false;
+            replicas.forEach(HostLeadership::claimIfPreferred);
+        }
+    }
+
+    /** The leader of a quiet group asks no follower whether it is willing to lead again. */
+    private static void claimIfPreferred(long group, RaftNode<?> replica) {
+        ServerId leader = replica.node().status().leader();
+        if (leader != null && priority(group, replica.id()) > priority(group, leader.value())) {
+            var unused = replica.node().read();
+        }
     }
 
     LeaderPreference preferenceOf(long group) {
@@ -42,6 +67,11 @@ public final class HostLeadership {
             @Override
             public boolean declinesLeadership() {
                 return draining;
+            }
+
+            @Override
+            public boolean isStarting() {
+                return starting;
             }
         };
     }

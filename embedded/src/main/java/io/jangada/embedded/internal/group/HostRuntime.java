@@ -80,12 +80,9 @@ public final class HostRuntime<R> {
     private void openReplicas() {
         StartupPacer pacer =
                 new StartupPacer(
-                        storage.log(),
-                        gate,
-                        settings.electionTimeout(),
-                        storage.catalog().replicas().size());
+                        storage.log(), leadership, gate, settings.electionTimeout(), replicas);
         replicas.openAll(threads.startup(), () -> serving.complete(calls));
-        pacer.onOpened(replicas.nodes().values());
+        pacer.onOpened();
         staleReplicas.start();
         LOG.log(
                 Level.INFO,
@@ -181,17 +178,9 @@ public final class HostRuntime<R> {
     }
 
     public void endDrain() {
-        boolean wasDraining = leadership.isDraining();
-        leadership.endDrain();
+        leadership.endDrain(replicas.nodes());
         if (closing.get()) {
             leadership.beginDrain();
-        } else if (wasDraining) {
-            // The leader of a quiet group asks no follower whether it is willing to lead again.
-            replicas.nodes()
-                    .values()
-                    .forEach(replica -> {
-                        var unused = replica.node().read();
-                    });
         }
     }
 

@@ -5,13 +5,13 @@ import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.node.internal.sharedlog.SharedLog;
 
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Spaces the batches of the shared log while a host's replicas open and catch up, so that they
- * share its fsyncs. The interval shrinks with the number of those that are not ready yet.
+ * Spares a host other work while its replicas open and catch up. It spaces the batches of the
+ * shared log, so that they share its fsyncs; the interval shrinks with the number of replicas that
+ * are not ready yet. And it leaves the leaders on the other hosts for as long as that number falls.
  */
 final class StartupPacer {
     private static final Duration INTERVAL_PER_REPLICA = Duration.ofNanos(100_000);
@@ -23,19 +23,29 @@ final class StartupPacer {
     private static final int REVIEWS_MAX = 60;
 
     private final SharedLog log;
+    private final HostLeadership leadership;
     private final RequestGate gate;
     private final Duration electionTimeout;
+    private final HostedReplicas<?> host;
 
-    /** Starts to pace {@code log} for the opening of so many replicas. */
-    StartupPacer(SharedLog log, RequestGate gate, Duration electionTimeout, int replicas) {
+    /** Call it before the replicas open. */
+    StartupPacer(
+            SharedLog log,
+            HostLeadership leadership,
+            RequestGate gate,
+            Duration electionTimeout,
+            HostedReplicas<?> host) {
         this.log = log;
+        this.leadership = leadership;
         this.gate = gate;
         this.electionTimeout = electionTimeout;
-        pace(replicas);
+        this.host = host;
+        pace(host.entries().size());
+        leadership.beginStart();
     }
 
-    void onOpened(Collection<? extends RaftNode<?>> replicas) {
-        review(List.copyOf(replicas), REVIEWS_MAX);
+    void onOpened() {
+        review(List.copyOf(host.nodes().values()), REVIEWS_MAX);
     }
 
     private void review(List<RaftNode<?>> replicas, int reviewsLeft) {
@@ -46,6 +56,9 @@ final class StartupPacer {
                                 .filter(replica -> !replica.node().readiness().isReady())
                                 .toList();
         pace(waiting.size());
+        if (waiting.isEmpty() || (waiting.size() == replicas.size() && reviewsLeft < REVIEWS_MAX)) {
+            leadership.endStart(host.nodes());
+        }
         if (!waiting.isEmpty()) {
             var unused =
                     gate.environment()

@@ -33,6 +33,12 @@ public class SystemPlatform implements HostPlatform {
     private static final int LIFECYCLE_THREADS_MAX = 256;
     private static final Duration LIFECYCLE_CHECK_INTERVAL = Duration.ofMillis(500);
 
+    /**
+     * A replica that opens waits for its first turn on the Raft thread. More threads would only
+     * lengthen the queue there, so they replace none before it has waited for seconds.
+     */
+    private static final Duration STARTUP_CHECK_INTERVAL = Duration.ofMillis(2500);
+
     @Override
     public HostFiles lockFiles(HostSettings settings) throws IOException {
         return HostDirectory.lock(settings.directory());
@@ -51,15 +57,16 @@ public class SystemPlatform implements HostPlatform {
                                 CALLBACK_THREADS,
                                 CallbackExecutor.THREADS_MAX,
                                 CALLBACK_CHECK_INTERVAL)),
-                scheduler.newExecutor(lifecyclePool(name, LIFECYCLE_THREADS)),
-                scheduler.newExecutor(lifecyclePool(name, STARTUP_THREADS)),
+                scheduler.newExecutor(
+                        lifecyclePool(name, LIFECYCLE_THREADS, LIFECYCLE_CHECK_INTERVAL)),
+                scheduler.newExecutor(lifecyclePool(name, STARTUP_THREADS, STARTUP_CHECK_INTERVAL)),
                 SharedLog::start,
                 scheduler::close);
     }
 
-    private static Place.Pool lifecyclePool(String host, int threads) {
+    private static Place.Pool lifecyclePool(String host, int threads, Duration checkInterval) {
         return Place.Pool.elastic(
-                "jangada-groups-" + host, threads, LIFECYCLE_THREADS_MAX, LIFECYCLE_CHECK_INTERVAL);
+                "jangada-groups-" + host, threads, LIFECYCLE_THREADS_MAX, checkInterval);
     }
 
     @Override

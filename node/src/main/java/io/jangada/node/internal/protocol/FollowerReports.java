@@ -14,7 +14,8 @@ import java.util.TreeMap;
 
 /**
  * What the leader knows of its followers' state machines. It asks a follower once per heartbeat
- * interval while that has entries to apply, and otherwise once per election timeout.
+ * interval while that has entries to apply, and otherwise once per election timeout. A busy host
+ * stretches both.
  */
 final class FollowerReports {
     /**
@@ -73,6 +74,7 @@ final class FollowerReports {
                     state.facts.applyBehind()
                             || state.facts.stalled()
                             || state.isBlocked()
+                            || state.isHostStarting()
                             || state.declinesLeadership();
             send(
                     from,
@@ -139,14 +141,22 @@ final class FollowerReports {
     }
 
     private long intervalNanos(ServerId peer, long commitIndex) {
-        if (!isExpired(newestBarrier) && !hasPassed(peer, newestBarrier)) {
+        int slowdown = state.quiescence.slowdown();
+        Follower follower = follower(peer);
+        boolean awaited = !isExpired(newestBarrier) && !hasPassed(peer, newestBarrier);
+        if (awaited && (slowdown == 1 || follower.askedSequence < newestBarrier.sequence())) {
+            return 0;
+        }
+        long heartbeatNanos = state.settings.core().heartbeat() * slowdown;
+        if (follower.seenSequence < follower.askedSequence && slowdown > 1) {
+            return heartbeatNanos; // The request waits in a queue, which another would lengthen.
+        }
+        if (awaited) {
             return 0;
         }
         return hasApplied(peer, commitIndex)
-                ? state.timeoutNanos
-                : Math.min(
-                        state.timeoutNanos,
-                        state.settings.core().heartbeat() * state.quiescence.slowdown());
+                ? state.timeoutNanos * slowdown
+                : Math.min(state.timeoutNanos, heartbeatNanos);
     }
 
     /** Asks the followers now, and at every tick until they have passed the returned barrier. */

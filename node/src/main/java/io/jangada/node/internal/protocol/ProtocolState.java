@@ -220,6 +220,10 @@ final class ProtocolState {
                         && host.declinesLeadership());
     }
 
+    boolean isHostStarting() {
+        return settings.priority() instanceof LeaderPreference host && host.isStarting();
+    }
+
     boolean mayVote() {
         return readmission.mayVote(facts.admission());
     }

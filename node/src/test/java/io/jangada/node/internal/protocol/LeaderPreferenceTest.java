@@ -27,8 +27,12 @@ class LeaderPreferenceTest {
     private static final ServerId OTHER = new ServerId(2);
     private static final ProtocolInput POLL = new ProtocolInput.TimersPolled();
 
-    private record Preference(ServerId preferred, boolean declinesLeadership)
+    private record Preference(ServerId preferred, boolean declinesLeadership, boolean isStarting)
             implements LeaderPreference {
+        Preference(ServerId preferred, boolean declinesLeadership) {
+            this(preferred, declinesLeadership, false);
+        }
+
         @Override
         public int applyAsInt(ServerId member) {
             return member.equals(preferred) ? 1 : 0;
@@ -111,5 +115,21 @@ class LeaderPreferenceTest {
                                             declines,
                                             ProgressMessage.Activity.WORKING)));
         }
+    }
+
+    @Test
+    void memberOfAStartingHostIsNoTargetOfATransferButCampaigns() {
+        Protocol member = start(1, new Preference(SELF, false, true));
+        PeerMessage request = new PeerMessage.Progress(new ProgressMessage.Request(1, 1));
+        assertThat(sent(member, 0, new ProtocolInput.Received(OTHER, request)))
+                .containsExactly(
+                        new PeerMessage.Progress(
+                                new ProgressMessage.Report(
+                                        1,
+                                        1,
+                                        Long.MAX_VALUE,
+                                        true,
+                                        ProgressMessage.Activity.WORKING)));
+        assertThat(sent(member, 0, new ProtocolInput.Core(new Input.ElectionElapsed()))).hasSize(1);
     }
 }

@@ -16,6 +16,7 @@ import io.jangada.node.internal.budget.TimerLoad;
 import io.jangada.node.internal.driver.Driver;
 import io.jangada.node.internal.wire.PeerCodec;
 import io.jangada.node.internal.wire.PeerMessage;
+import io.jangada.node.internal.wire.ProgressMessage;
 import io.jangada.node.session.ResultCodec;
 import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.node.support.VirtualCluster;
@@ -455,5 +456,23 @@ class QuiescenceTest {
         assertThat(write).isCompletedWithValueMatching(Outcome.Applied.class::isInstance);
         assertThat(cluster.await(leader.member.read(ReadMode.LEASE)))
                 .isInstanceOf(ReadOutcome.Refused.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void slowedLeaderAsksRarelyForProgress(boolean answered) {
+        VirtualMember leader = startQuietOnHosts();
+        cluster.all().forEach(this::slowDown);
+        lost = each -> !answered && each instanceof PeerMessage.Progress;
+        for (int i = 0; i < 40; i++) {
+            cluster.await(leader.member.read(ReadMode.READ_INDEX));
+            cluster.run(TIMEOUT / 2);
+        }
+        assertThat(sent)
+                .filteredOn(each ->
+                        each instanceof PeerMessage.Progress progress
+                                && progress.message() instanceof ProgressMessage.Request)
+                .as("requests to two followers in 20 election timeouts")
+                .hasSizeBetween(2, answered ? 2 : 10);
     }
 }

@@ -11,4 +11,9 @@ import java.util.function.ToIntFunction;
 public interface LeaderPreference extends ToIntFunction<ServerId> {
     /** Whether this member should lead only if no other can. */
     boolean declinesLeadership();
+
+    /** Whether the host is too busy with its start to take over from a leader. It may campaign. */
+    default boolean isStarting() {
+        return false;
+    }
 }
