@@ -148,7 +148,7 @@ class FoundingTest {
         for (int start = 0; start < 2; start++) {
             cluster.stop(1);
             cluster.start(cluster.founder(1, 1).directory(root.resolve("wiped")));
-            awaitObjection(1);
+            awaitReason(1, "has lost its data");
             assertThat(cluster.node(1).propose(Counter.add(1)).join())
                     .isInstanceOf(RaftOutcome.Rejected.class);
         }
