@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.group.GroupCoordinator;
-import io.jangada.embedded.internal.group.HostLeadership;
 import io.jangada.raft.Bytes;
 import io.jangada.testing.Await;
 import io.jangada.tls.Authority;
@@ -259,14 +258,7 @@ class HostClusterTest extends HostTestBase {
         Await.until(() -> leaderships(b) + leaderships(c) == 12);
         start(a);
         long self = host(a).group(0).id();
-        long preferred =
-                LongStream.range(0, 12)
-                        .filter(group ->
-                                LongStream.of(1, 2, 3)
-                                        .allMatch(other ->
-                                                HostLeadership.priority(group, other)
-                                                        <= HostLeadership.priority(group, self)))
-                        .count();
+        long preferred = LongStream.range(0, 12).filter(group -> prefers(group, self)).count();
         assertThat(preferred).isPositive();
         Await.until(() -> leaderships(a) == preferred);
     }

@@ -2,7 +2,6 @@ package io.jangada.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.embedded.internal.group.HostLeadership;
 import io.jangada.node.internal.protocol.placement.LeaderPreference;
 import io.jangada.testing.Await;
 
@@ -19,11 +18,7 @@ import java.util.stream.LongStream;
 class HostStartTest extends HostTestBase {
     private static long groupThatPrefers(long member) {
         return LongStream.range(1, 100)
-                .filter(group ->
-                        LongStream.of(1, 2, 3)
-                                .allMatch(other ->
-                                        HostLeadership.priority(group, other)
-                                                <= HostLeadership.priority(group, member)))
+                .filter(group -> prefers(group, member))
                 .findFirst()
                 .orElseThrow();
     }

@@ -2,6 +2,7 @@ package io.jangada.embedded;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.embedded.internal.group.HostLeadership;
 import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.testing.FreePorts;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 
 /** Hosts on loopback ports, whose groups are counters. */
 abstract class HostTestBase {
@@ -97,5 +99,13 @@ abstract class HostTestBase {
                 .cause()
                 .isInstanceOf(RaftException.class)
                 .hasMessageContainingAll(texts);
+    }
+
+    /** Whether a group of the members 1 to 3 prefers {@code member} as its leader. */
+    static boolean prefers(long group, long member) {
+        return LongStream.of(1, 2, 3)
+                .allMatch(other ->
+                        HostLeadership.priority(group, other)
+                                <= HostLeadership.priority(group, member));
     }
 }

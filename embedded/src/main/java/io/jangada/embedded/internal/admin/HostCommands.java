@@ -171,7 +171,7 @@ record HostCommands(RaftHost<?> host, AdminRequest request) {
                 && !status.failedGroups().containsKey(request.group())
                 && !status.leaderlessGroups().containsKey(request.group())) {
             throw new IOException(
-                    "group %d has a leader, and this replica as a member, so it was not removed; use \"jangada raft move\" or \"jangada raft members remove\""
+                    "group %d has a leader and still counts this replica as a member, so it was not removed; use \"jangada raft move\" or \"jangada raft members remove\""
                             .formatted(request.group()));
         }
         confirm(

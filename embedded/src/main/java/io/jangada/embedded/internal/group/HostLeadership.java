@@ -33,7 +33,7 @@ public final class HostLeadership {
     void endDrain(Map<Long, ? extends RaftNode<?>> replicas) {
         if (draining) {
             draining = false;
-            replicas.forEach(HostLeadership::claimIfPreferred);
+            replicas.forEach(HostLeadership::wakeLeaderIfPreferred);
         }
     }
 
@@ -45,12 +45,12 @@ public final class HostLeadership {
     void endStart(Map<Long, ? extends RaftNode<?>> replicas) {
         if (starting) {
             starting = false;
-            replicas.forEach(HostLeadership::claimIfPreferred);
+            replicas.forEach(HostLeadership::wakeLeaderIfPreferred);
         }
     }
 
-    /** The leader of a quiet group asks no follower whether it is willing to lead again. */
-    private static void claimIfPreferred(long group, RaftNode<?> replica) {
+    /** A quiet leader does not notice that a follower is willing to lead again. A read wakes it. */
+    private static void wakeLeaderIfPreferred(long group, RaftNode<?> replica) {
         ServerId leader = replica.node().status().leader();
         if (leader != null && priority(group, replica.id()) > priority(group, leader.value())) {
             var unused = replica.node().read();

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Spares a host other work while its replicas open and catch up. It spaces the batches of the
+ * Lightens the load on a host while its replicas open and catch up. It spaces the batches of the
  * shared log, so that they share its fsyncs; the interval shrinks with the number of replicas that
- * are not ready yet. And it leaves the leaders on the other hosts for as long as that number falls.
+ * are not ready yet. It also keeps leaderships from returning for as long as that number falls.
  */
 final class StartupPacer {
     private static final Duration INTERVAL_PER_REPLICA = Duration.ofNanos(100_000);
@@ -26,7 +26,7 @@ final class StartupPacer {
     private final HostLeadership leadership;
     private final RequestGate gate;
     private final Duration electionTimeout;
-    private final HostedReplicas<?> host;
+    private final HostedReplicas<?> hosted;
 
     /** Call it before the replicas open. */
     StartupPacer(
@@ -34,18 +34,18 @@ final class StartupPacer {
             HostLeadership leadership,
             RequestGate gate,
             Duration electionTimeout,
-            HostedReplicas<?> host) {
+            HostedReplicas<?> hosted) {
         this.log = log;
         this.leadership = leadership;
         this.gate = gate;
         this.electionTimeout = electionTimeout;
-        this.host = host;
-        pace(host.entries().size());
+        this.hosted = hosted;
+        pace(hosted.entries().size());
         leadership.beginStart();
     }
 
     void onOpened() {
-        review(List.copyOf(host.nodes().values()), REVIEWS_MAX);
+        review(List.copyOf(hosted.nodes().values()), REVIEWS_MAX);
     }
 
     private void review(List<RaftNode<?>> replicas, int reviewsLeft) {
@@ -56,8 +56,10 @@ final class StartupPacer {
                                 .filter(replica -> !replica.node().readiness().isReady())
                                 .toList();
         pace(waiting.size());
-        if (waiting.isEmpty() || (waiting.size() == replicas.size() && reviewsLeft < REVIEWS_MAX)) {
-            leadership.endStart(host.nodes());
+        boolean isFirstReview = reviewsLeft == REVIEWS_MAX;
+        boolean isStuck = !isFirstReview && waiting.size() == replicas.size();
+        if (waiting.isEmpty() || isStuck) {
+            leadership.endStart(hosted.nodes());
         }
         if (!waiting.isEmpty()) {
             var unused =

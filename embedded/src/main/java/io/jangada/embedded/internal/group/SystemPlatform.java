@@ -35,7 +35,7 @@ public class SystemPlatform implements HostPlatform {
 
     /**
      * A replica that opens waits for its first turn on the Raft thread. More threads would only
-     * lengthen the queue there, so they replace none before it has waited for seconds.
+     * lengthen the queue there, so the pool takes a thread for stuck only after seconds.
      */
     private static final Duration STARTUP_CHECK_INTERVAL = Duration.ofMillis(2500);
 

@@ -142,13 +142,14 @@ final class FollowerReports {
 
     private long intervalNanos(ServerId peer, long commitIndex) {
         int slowdown = state.quiescence.slowdown();
+        long heartbeatNanos = state.settings.core().heartbeat() * slowdown;
         Follower follower = follower(peer);
         boolean awaited = !isExpired(newestBarrier) && !hasPassed(peer, newestBarrier);
-        if (awaited && (slowdown == 1 || follower.askedSequence < newestBarrier.sequence())) {
-            return 0;
-        }
-        long heartbeatNanos = state.settings.core().heartbeat() * slowdown;
-        if (follower.seenSequence < follower.askedSequence && slowdown > 1) {
+        // A request from before the barrier cannot pass it.
+        boolean pending =
+                follower.seenSequence < follower.askedSequence
+                        && (!awaited || follower.askedSequence >= newestBarrier.sequence());
+        if (pending && slowdown > 1) {
             return heartbeatNanos; // The request waits in a queue, which another would lengthen.
         }
         if (awaited) {

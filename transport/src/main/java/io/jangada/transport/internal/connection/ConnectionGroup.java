@@ -28,7 +28,8 @@ public final class ConnectionGroup {
     // Replaced under the lock of the transport, read by every sender.
     private volatile SortedMap<ServerId, OutboundConnection> connections = new TreeMap<>();
 
-    private SortedMap<ServerId, List<Address>> addresses = new TreeMap<>();
+    /** The argument of the last {@link #updatePeers}. */
+    private SortedMap<ServerId, List<Address>> lastPeers = new TreeMap<>();
 
     /** The factory must create connections whose sockets are on {@code loop}. */
     public ConnectionGroup(Function<ServerId, OutboundConnection> factory, Executor loop) {
@@ -45,10 +46,10 @@ public final class ConnectionGroup {
      * must not overlap.
      */
     public void updatePeers(SortedMap<ServerId, List<Address>> peers) {
-        if (peers.equals(addresses)) {
-            return; // Each change of the leader comes here.
+        if (peers.equals(lastPeers)) {
+            return; // The usual case when only the leader has changed.
         }
-        addresses = peers;
+        lastPeers = peers;
         TreeMap<ServerId, OutboundConnection> next = new TreeMap<>();
         peers.forEach((peer, addresses) -> {
             OutboundConnection connection = connections.get(peer);
