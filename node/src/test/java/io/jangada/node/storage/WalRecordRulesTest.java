@@ -2,6 +2,8 @@ package io.jangada.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.budget.HostBudget;
+import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.wal.WalAppender;
@@ -14,12 +16,14 @@ import io.jangada.node.internal.wal.WalRecordType;
 import io.jangada.node.internal.wal.WalSegment;
 import io.jangada.node.internal.wal.WalSegmentBoundaries;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.HardState;
 import io.jangada.sim.wal.WalHarness;
 import io.jangada.sim.wal.WalModel;
 
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -478,5 +482,36 @@ final class WalRecordRulesTest {
 
         harness.append(1, 1, 1, 100).drain().journal.turn(Lane.PREPARE);
         assertThat(harness.journal.patience(Lane.PREPARE, Long.MAX_VALUE)).isEqualTo(second / 2);
+    }
+
+    @Test
+    void prepareLaneOfAHostedLogIsIdleFromItsStart() throws IOException {
+        MemoryDisk disk = new MemoryDisk();
+        WalHarness.create(disk, true).append(1, 1, 1, 100).drain().journal.close();
+        Journal journal = WalHarness.recover(disk, true).journal();
+        journal.start(new HostedListener(), () -> 0);
+        while (journal.turn(Lane.PREPARE)) {}
+
+        assertThat(journal.patience(Lane.PREPARE, Long.MAX_VALUE)).isGreaterThan(60_000_000_000L);
+    }
+
+    private static final class HostedListener implements Journal.Listener, MemberBudget.Carrier {
+        private final MemberBudget budget = new MemberBudget(new HostBudget(1 << 22, 1, 1));
+
+        @Override
+        public MemberBudget budget() {
+            return budget;
+        }
+
+        @Override
+        public void persisted(long write) {}
+
+        @Override
+        public void saved(HardState hardState) {}
+
+        @Override
+        public void failed(String what, Throwable cause) {
+            throw new AssertionError(what, cause);
+        }
     }
 }

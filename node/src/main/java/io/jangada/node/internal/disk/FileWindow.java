@@ -75,9 +75,15 @@ public final class FileWindow {
      */
     public int seek(int offset, int length) {
         if (offset < start || offset + length > start + buffer.limit()) {
-            load(offset, Math.min(Math.max(length, readBytes), limit - offset));
+            int ahead = offset < holeStart ? Math.min(readBytes, holeStart - offset) : readBytes;
+            load(offset, Math.min(Math.max(length, ahead), limit - offset));
         }
         return offset - start;
+    }
+
+    /** Returns the end of the hole if {@code offset} lies in it, and otherwise {@code offset}. */
+    public int skipHole(int offset) {
+        return offset >= holeStart && offset < holeEnd ? holeEnd : offset;
     }
 
     public ByteBuffer bytes() {

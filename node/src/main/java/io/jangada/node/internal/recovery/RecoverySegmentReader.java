@@ -140,10 +140,11 @@ public final class RecoverySegmentReader {
 
     private void scanSegment(String file, long number)
             throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
-        WalSegment inferred = inferIfHeaderCorrupt(file, number);
+        MetadataBlock header = MetadataBlock.read(disk, file, MetadataBlock.Kind.SEGMENT, 0);
+        WalSegment inferred = header == null ? inferGeometry(file, number) : null;
         WalSegment segment =
                 inferred == null
-                        ? WalSegmentScan.readHeader(disk, file, number, storageId)
+                        ? WalSegmentScan.checkHeader(header, file, number, storageId)
                         : inferred;
         FileWindow window =
                 disk instanceof SparseDisk && inferred == null
@@ -176,11 +177,7 @@ public final class RecoverySegmentReader {
         last = scan;
     }
 
-    private @Nullable WalSegment inferIfHeaderCorrupt(String file, long number)
-            throws IOException, MetadataBlock.NewerFormatException {
-        if (MetadataBlock.read(disk, file, MetadataBlock.Kind.SEGMENT, 0) != null) {
-            return null;
-        }
+    private @Nullable WalSegment inferGeometry(String file, long number) throws IOException {
         WalSegment inferred = SegmentGeometry.infer(disk, number, storageId);
         if (inferred != null) {
             findings.add(

@@ -89,7 +89,8 @@ public final class WalSegmentScan {
     public static WalSegmentScan read(
             Disk disk, String file, long number, StorageId storageId, long near)
             throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
-        WalSegment segment = readHeader(disk, file, number, storageId);
+        MetadataBlock header = MetadataBlock.read(disk, file, MetadataBlock.Kind.SEGMENT, 0);
+        WalSegment segment = checkHeader(header, file, number, storageId);
         return read(disk, segment, new FileWindow(disk, file, segment.bytes), storageId, near);
     }
 
@@ -111,10 +112,14 @@ public final class WalSegmentScan {
         return scan;
     }
 
-    /** Reads the header of segment {@code number} from a file that may have been renamed. */
-    static WalSegment readHeader(Disk disk, String file, long number, StorageId storageId)
-            throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
-        MetadataBlock block = MetadataBlock.read(disk, file, MetadataBlock.Kind.SEGMENT, 0);
+    /**
+     * Checks the header of segment {@code number}, from a file that may have been renamed.
+     *
+     * @param block null if the header is corrupt
+     */
+    static WalSegment checkHeader(
+            @Nullable MetadataBlock block, String file, long number, StorageId storageId)
+            throws RecoveryException {
         if (block == null) {
             throw new RecoveryException(
                     new StartRefusal.LostLog(file + " at offset 0: the segment header is corrupt"));
@@ -166,7 +171,7 @@ public final class WalSegmentScan {
         int end = Math.min(segment.recordsStart(), window.limit);
         int slot = FileLayout.BLOCK;
         while (slot + WalRecordIdentifier.BYTES <= end) {
-            slot = scanSlot(slot, end, near);
+            slot = window.skipHole(scanSlot(slot, end, near));
         }
     }
 

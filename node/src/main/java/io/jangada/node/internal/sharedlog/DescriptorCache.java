@@ -2,13 +2,18 @@ package io.jangada.node.internal.sharedlog;
 
 import io.jangada.node.internal.disk.UninterruptibleFile;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Keeps the most recently used files open. A file is never closed during a use. Thread-safe. */
@@ -19,6 +24,9 @@ final class DescriptorCache {
     private final int descriptorsMax;
     private final LinkedHashMap<Path, Handle> handles =
             new LinkedHashMap<>(16, 0.75f, /* accessOrder= */ true);
+
+    /** The keys of {@link #handles} by their directory, so that no group scans those of all. */
+    private final Map<Path, Set<Path>> byDirectory = new HashMap<>();
 
     /** An open file. The cache and each user hold one reference, which they give up by closing. */
     static final class Handle implements Closeable {
@@ -49,10 +57,11 @@ final class DescriptorCache {
         Handle handle = handles.get(path);
         if (handle == null) {
             if (handles.size() == descriptorsMax) {
-                handles.pollFirstEntry().getValue().close();
+                close(remove(handles.firstEntry().getKey()));
             }
             handle = new Handle(UninterruptibleFile.open(path, OPEN_EXISTING));
             handles.put(path, handle);
+            byDirectory.computeIfAbsent(path.getParent(), ignored -> new HashSet<>()).add(path);
         }
         handle.retain();
         return handle;
@@ -60,14 +69,27 @@ final class DescriptorCache {
 
     /** Forgets the file {@code path}, or all files of that directory. */
     void evict(Path path) throws IOException {
-        List<Handle> evicted = new ArrayList<>();
+        List<@Nullable Handle> evicted = new ArrayList<>();
         synchronized (this) {
-            handles.entrySet()
-                    .removeIf(entry ->
-                            entry.getKey().startsWith(path) && evicted.add(entry.getValue()));
+            for (Path file : List.copyOf(byDirectory.getOrDefault(path, Set.of(path)))) {
+                evicted.add(remove(file));
+            }
         }
         // Closing a deleted file frees its blocks, for which other groups should not wait.
         for (Handle handle : evicted) {
+            close(handle);
+        }
+    }
+
+    private @Nullable Handle remove(Path file) {
+        byDirectory.computeIfPresent(
+                file.getParent(),
+                (ignored, files) -> files.remove(file) && files.isEmpty() ? null : files);
+        return handles.remove(file);
+    }
+
+    private static void close(@Nullable Handle handle) throws IOException {
+        if (handle != null) {
             handle.close();
         }
     }

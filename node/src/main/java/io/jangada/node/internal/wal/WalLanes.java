@@ -36,6 +36,11 @@ public final class WalLanes {
         fetcher = new WalFetcher(wal);
         scrubber = new WalScrubber(wal);
         seenAtNanos = wal.now();
+        if (wal.budget().isShared()) {
+            // Most of a host's groups write nothing after a start, so they begin idle.
+            seenOrdinal = appender.durableOrdinal();
+            seenAtNanos -= IDLE_AFTER_NANOS;
+        }
     }
 
     /** Does one bounded step, and returns whether there was work. */
