@@ -3,6 +3,7 @@ package io.jangada.database;
 import io.jangada.database.internal.engine.CheckpointImage;
 import io.jangada.database.internal.engine.CopyContext;
 import io.jangada.database.internal.engine.DatabaseEngine;
+import io.jangada.database.internal.engine.DatabaseMirror;
 import io.jangada.database.internal.engine.EngineRestorer;
 import io.jangada.database.internal.engine.FirstEngine;
 import io.jangada.database.internal.engine.PendingResults;
@@ -51,6 +52,10 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     private static final System.Logger LOG = System.getLogger(DurableDatabase.class.getName());
     private static final String CORRUPT = "the store is corrupt: ";
 
+    static {
+        DatabaseMirror.install(database -> database.mirror);
+    }
+
     private final Database database = new Database();
     private final ResultBudget noResult = ResultBudget.none();
     private final EngineDirectory directory;
@@ -59,6 +64,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     private final FirstEngine firstEngine;
     private final StoreConverter converter;
     private final StoreSalvager salvager;
+    private final EngineMirror mirror;
     private final PendingResults pendingResults = new PendingResults();
     private final SortedMap<String, Bytes> records = new TreeMap<>();
 
@@ -138,6 +144,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
                         stepBytes);
         this.firstEngine = new FirstEngine(copies);
         this.salvager = new StoreSalvager(copies);
+        this.mirror = new EngineMirror(this, copies);
         this.converter = new StoreConverter(copies, listener);
     }
 
@@ -234,12 +241,30 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     private void switchToCopy(DatabaseEngine damaged, DatabaseEngine copy) {
         String found = describeCorruption(damaged);
         damaged.copyResultsTo(copy);
+        damaged.mirror().copyStateTo(copy.mirror());
         switchTo(copy, database.auth(), Origin.SALVAGE);
         LOG.log(
                 Level.WARNING,
                 found
                         + "; derived the store again from its intact records, and lost no data."
                         + " Check this member's disk");
+    }
+
+    void switchToMirroredCopy(DatabaseEngine copy, AuthStore auth) {
+        DatabaseEngine replaced = Objects.requireNonNull(current);
+        replaced.copyResultsTo(copy);
+        replaced.mirror().copyStateTo(copy.mirror());
+        switchTo(copy, auth, Origin.RESTORE);
+    }
+
+    /** Null while the store is on the heap. Any thread may call this. */
+    @Nullable DatabaseEngine engine() {
+        return current;
+    }
+
+    /** A mirror is written past the commands that a copy would receive, so a peer replaces it. */
+    private static boolean canSalvage(DatabaseEngine engine) {
+        return !engine.mirror().isActive();
     }
 
     private static @Nullable String describeCorruption(DatabaseEngine engine) {
@@ -255,7 +280,9 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
     @Override
     public @Nullable String damage() {
         DatabaseEngine engine = current;
-        return engine != null && salvager.hasFailed() ? describeCorruption(engine) : null;
+        return engine != null && (salvager.hasFailed() || !canSalvage(engine))
+                ? describeCorruption(engine)
+                : null;
     }
 
     /** Exchanges single values with the databases of other members. */
@@ -366,7 +393,8 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         }
         engine.requireWorking();
         engine.pollFlushes();
-        DatabaseEngine copy = engine.corruption() == null ? null : salvager.maintain();
+        DatabaseEngine copy =
+                engine.corruption() != null && canSalvage(engine) ? salvager.maintain() : null;
         if (copy != null) {
             switchToCopy(engine, copy);
             commit(committed);
@@ -511,6 +539,7 @@ public final class DurableDatabase implements DurableStateMachine<Result>, AutoC
         markUsed();
         converter.cancel();
         salvager.cancel();
+        mirror.abortCopy();
         abortImport();
         if (clusterVersion < ENGINE_CLUSTER_VERSION && current == null) {
             return database.restorer();

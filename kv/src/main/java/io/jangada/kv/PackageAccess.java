@@ -1,5 +1,6 @@
 package io.jangada.kv;
 
+import io.jangada.kv.internal.command.RevisionImporter;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.VersionReader;
@@ -46,6 +47,11 @@ final class PackageAccess extends ApiAccess {
     @Override
     public StoreHistory history(Store store) {
         return store.history();
+    }
+
+    @Override
+    public RevisionImporter importer(Store store) {
+        return store.importer();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.internal.command.CommandExecutor;
 import io.jangada.kv.internal.command.QueryExecutor;
+import io.jangada.kv.internal.command.RevisionImporter;
 import io.jangada.kv.internal.disk.EngineVersionStorage;
 import io.jangada.kv.internal.heap.HeapStorage;
 import io.jangada.kv.internal.lease.LeaseTable;
@@ -121,6 +122,10 @@ public final class Store {
      */
     public void writeCommits() {
         EngineVersionStorage.of(history).writeCommits();
+    }
+
+    RevisionImporter importer() {
+        return commands.importer();
     }
 
     StoreHistory history() {

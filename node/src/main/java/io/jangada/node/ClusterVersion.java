@@ -13,8 +13,11 @@ public final class ClusterVersion {
     /** The version at which a cluster starts. It uses only the formats of release 0.4.0. */
     public static final int INITIAL = 1;
 
-    /** The highest version that this release supports. Release 0.5.0 introduces version 2. */
-    public static final int LATEST = 2;
+    /**
+     * The highest version that this release supports. Release 0.5.0 introduces version 2, and 0.7.0
+     * version 3, which adds only the server's standby clusters.
+     */
+    public static final int LATEST = 3;
 
     private ClusterVersion() {}
 }

@@ -24,6 +24,9 @@ import java.util.TreeSet;
  * IllegalArgumentException}.
  */
 final class EtcdAuthDecoder {
+    static final List<String> BUCKETS =
+            List.of(EtcdSchema.AUTH_BUCKET, EtcdSchema.USERS_BUCKET, EtcdSchema.ROLES_BUCKET);
+
     /** Matches no password. Unlike an empty hash, it can be replaced by {@code user passwd}. */
     private static final byte[] UNMATCHABLE_HASH = {'!'};
 
@@ -35,7 +38,16 @@ final class EtcdAuthDecoder {
     private boolean enabled;
     private long revision = 1;
 
-    void addSetting(Entry entry) {
+    /** Adds a record of one of the {@link #BUCKETS}. */
+    void add(String bucket, Entry entry) {
+        switch (bucket) {
+            case EtcdSchema.USERS_BUCKET -> addUser(entry);
+            case EtcdSchema.ROLES_BUCKET -> addRole(entry);
+            default -> addSetting(entry);
+        }
+    }
+
+    private void addSetting(Entry entry) {
         switch (EtcdRecords.ascii(entry.key())) {
             case EtcdSchema.AUTH_ENABLED -> {
                 int flag = entry.value().limit() == 1 ? entry.value().get(0) : -1;
@@ -54,7 +66,7 @@ final class EtcdAuthDecoder {
         }
     }
 
-    void addUser(Entry entry) {
+    private void addUser(Entry entry) {
         User user = EtcdRecords.parse(User.parser(), entry.value(), "a user");
         String hash = "";
         if (!user.getOptions().getNoPassword()) {
@@ -69,7 +81,7 @@ final class EtcdAuthDecoder {
                 new AuthStore.User(hash, new TreeSet<>(user.getRolesList())));
     }
 
-    void addRole(Entry entry) {
+    private void addRole(Entry entry) {
         Role role = EtcdRecords.parse(Role.parser(), entry.value(), "a role");
         SortedMap<Span, Permission> permissions = new TreeMap<>(BY_SPAN);
         for (io.jangada.api.authpb.Permission granted : role.getKeyPermissionList()) {

@@ -138,9 +138,8 @@ final class EtcdContents implements AutoCloseable {
         switch (bucket) {
             case EtcdSchema.KEY_BUCKET -> keys.add(entry);
             case EtcdSchema.LEASE_BUCKET -> addLease(entry);
-            case EtcdSchema.AUTH_BUCKET -> auth.addSetting(entry);
-            case EtcdSchema.USERS_BUCKET -> auth.addUser(entry);
-            case EtcdSchema.ROLES_BUCKET -> auth.addRole(entry);
+            case EtcdSchema.AUTH_BUCKET, EtcdSchema.USERS_BUCKET, EtcdSchema.ROLES_BUCKET ->
+                    auth.add(bucket, entry);
             case EtcdSchema.ALARM_BUCKET ->
                     alarms.add(
                             EtcdRecords.parse(AlarmMember.parser(), entry.key(), "an alarm")

@@ -8,6 +8,7 @@ import io.jangada.backup.bbolt.DamagedFileException;
 import io.jangada.database.ImportedImage;
 import io.jangada.database.StoreSize;
 import io.jangada.embedded.internal.backup.Sha256;
+import io.jangada.kv.auth.AuthStore;
 import io.jangada.node.Image;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
@@ -125,6 +126,28 @@ public final class EtcdSnapshotFile implements RestoreSource {
                 throw changed;
             }
         }
+    }
+
+    /**
+     * Reads only the users and roles of {@code file}, whose hash the caller has checked.
+     *
+     * @throws IOException if they are invalid
+     */
+    public static AuthStore.State readAuth(Path file) throws IOException {
+        EtcdAuthDecoder auth = new EtcdAuthDecoder();
+        try (BboltReader reader = BboltReader.open(file)) {
+            reader.scan(
+                    EtcdAuthDecoder.BUCKETS::contains,
+                    (bucket, entry) -> {
+                        try {
+                            auth.add(bucket, entry);
+                        } catch (IllegalArgumentException malformed) {
+                            throw reader.damaged(
+                                    entry.offset(), String.valueOf(malformed.getMessage()));
+                        }
+                    });
+        }
+        return auth.state();
     }
 
     private static void checkUnchanged(Path file, BboltReader reader) throws IOException {

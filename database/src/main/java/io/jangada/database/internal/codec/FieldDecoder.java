@@ -128,6 +128,13 @@ public final class FieldDecoder {
         return new Span(key(), key());
     }
 
+    /** Reads all that is left, without a copy. */
+    public Bytes rest() {
+        Bytes rest = source.slice(position, source.size());
+        position = source.size();
+        return rest;
+    }
+
     /** The number of unread bytes. */
     public int remaining() {
         return source.size() - position;

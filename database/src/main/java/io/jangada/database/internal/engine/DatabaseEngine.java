@@ -51,6 +51,7 @@ public final class DatabaseEngine {
     private final WriteBatch records = new WriteBatch();
     private final WriteBatch results = new WriteBatch();
     private final ArrayDeque<Flush> flushes = new ArrayDeque<>();
+    private final MirrorRecords mirror;
 
     /** The users and roles that the engine holds; null until they are read or written. */
     private AuthStore.@Nullable State storedAuth;
@@ -66,6 +67,7 @@ public final class DatabaseEngine {
     DatabaseEngine(StorageEngine engine, Store store) {
         this.engine = engine;
         this.store = store;
+        this.mirror = new MirrorRecords(engine, records);
     }
 
     /** Opens an engine that some member has committed to. */
@@ -84,6 +86,7 @@ public final class DatabaseEngine {
         DatabaseEngine opened = new DatabaseEngine(engine, openStore.get());
         opened.position = new Position(from.unsigned(), from.unsigned());
         from.requireEnd();
+        opened.mirror.read();
         return opened;
     }
 
@@ -105,6 +108,10 @@ public final class DatabaseEngine {
 
     public Store store() {
         return store;
+    }
+
+    public MirrorRecords mirror() {
+        return mirror;
     }
 
     /** The position of the last commit. */

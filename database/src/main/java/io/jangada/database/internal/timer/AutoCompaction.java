@@ -51,7 +51,10 @@ public final class AutoCompaction implements Part {
         long now = clock.now();
         dueNanos = now + retention.checkInterval().toNanos();
         long revision = retention.nextCompactRevision(now, current, store.compactRevision());
-        if (revision > 0 && host.isLeader() && host.trust() == StoreTrust.TRUSTED) {
+        if (revision > 0
+                && host.isLeader()
+                && !host.isStandby()
+                && host.trust() == StoreTrust.TRUSTED) {
             host.propose(
                     Caller.MEMBER,
                     new Compact(revision),

@@ -161,7 +161,8 @@ public final class LeaseExpirer {
         StoreTrust trust = host.trust();
         boolean hasAlarm = trust != StoreTrust.TRUSTED && trust != StoreTrust.UNCHECKED;
         Status status = host.status();
-        return status.role() == Standing.LEADER && !hasAlarm ? status.currentTerm() : 0;
+        boolean leads = status.role() == Standing.LEADER && !host.isStandby();
+        return leads && !hasAlarm ? status.currentTerm() : 0;
     }
 
     /**

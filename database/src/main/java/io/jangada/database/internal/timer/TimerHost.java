@@ -34,6 +34,11 @@ public interface TimerHost {
      */
     void confirmLeadershipWithoutApply(Consumer<Boolean> callback);
 
+    /** Whether the store follows another cluster, which alone expires leases and compacts. */
+    default boolean isStandby() {
+        return false;
+    }
+
     default boolean isLeader() {
         return status().role() == Standing.LEADER;
     }

@@ -203,6 +203,10 @@ public final class CommandExecutor {
         return new Result.CompactResult(history.revision());
     }
 
+    public RevisionImporter importer() {
+        return new RevisionImporter(history, leases, writer, this::publish);
+    }
+
     /** What a commit records between two commands. */
     public StoreState state() {
         return new StoreState(

@@ -110,6 +110,20 @@ final class RevisionWriter {
         }
     }
 
+    /** Writes a version as another store has it. A tombstone needs a live key. */
+    void copy(KeyValue version) {
+        KeyVersions history = versions.get(version.key());
+        if (!version.isTombstone() || (history != null && !history.newest().isTombstone())) {
+            write(history, version);
+        }
+    }
+
+    /** Completes a later revision that has no version. */
+    void skipTo(long revision) {
+        currentRevision = revision;
+        endRevision();
+    }
+
     private void write(@Nullable KeyVersions history, KeyValue version) {
         changed = true;
         sizes.add(history == null ? null : history.newest(), version);

@@ -292,6 +292,9 @@ public final class EngineVersionStorage implements VersionStorage {
 
     @Override
     public void endRevision(long revision, long discardedBytes) {
+        if (revisionChanges == 0) {
+            summaryKey = Records.changeKey(revision, Records.SUMMARY_SLOT);
+        }
         versionRecords.writeSummary(summaryKey, revisionChanges, discardedBytes);
         revisionChanges = 0;
         completedRevision = revision;

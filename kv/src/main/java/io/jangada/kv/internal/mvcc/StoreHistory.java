@@ -20,6 +20,8 @@ public final class StoreHistory {
     /** The events of each revision up to this one are in key order, later ones in write order. */
     private volatile long keyOrderUntil;
 
+    private volatile long bumped;
+
     public StoreHistory(VersionStorage storage, StoreState state) {
         this.storage = storage;
         compacted = state.compactRevision();
@@ -55,6 +57,18 @@ public final class StoreHistory {
 
     public void compact(long revision) {
         compacted = revision;
+    }
+
+    /** Compacts at a revision that is about to be published, and that skips others. */
+    public void bump(long revision) {
+        bumped = revision;
+        compacted = revision;
+    }
+
+    /** Whether this object has skipped revisions after {@code from}, and up to {@code to}. */
+    public boolean wasBumpedBetween(long from, long to) {
+        long revision = bumped;
+        return from < revision && revision <= to;
     }
 
     public void sortPastEventsByKey() {

@@ -7,6 +7,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.Store;
 import io.jangada.kv.StoredPairs;
 import io.jangada.kv.Value;
+import io.jangada.kv.internal.command.RevisionImporter;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.StoreHistory;
 import io.jangada.kv.internal.mvcc.VersionReader;
@@ -56,6 +57,8 @@ public abstract class ApiAccess {
             VersionIndex versions, PairSizes sizes, VersionReader reader, RevisionPin pin);
 
     public abstract StoreHistory history(Store store);
+
+    public abstract RevisionImporter importer(Store store);
 
     /** Like {@link Image#reopen()}, on other records of the same versions. */
     public abstract Image reopen(Image snapshot, Function<RevisionPin, VersionReader> readers);

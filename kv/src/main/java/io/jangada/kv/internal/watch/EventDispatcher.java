@@ -192,7 +192,9 @@ public final class EventDispatcher {
         if (until == deliveredRevision) {
             return false;
         }
-        if (synced.size() == 0) {
+        if (store.wasBumpedBetween(deliveredRevision, until)) {
+            switchStore(store); // Each watcher then finds its next revision compacted.
+        } else if (synced.size() == 0) {
             cursor = null;
             largeRevision = null;
             advanceTo(until);

@@ -1,0 +1,137 @@
+package io.jangada.kv.internal.command;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Lease;
+import io.jangada.kv.Rules;
+import io.jangada.kv.Value;
+import io.jangada.kv.internal.lease.LeaseTable;
+import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.internal.mvcc.VersionStorage;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Iterator;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Writes into a store what another store has decided, without permissions or a quota. Only the
+ * writer may call it, between commands.
+ */
+public final class RevisionImporter {
+    /** The TTL of a lease that has ended in the other store, whose keys are yet to be deleted. */
+    public static final long ENDED_LEASE_TTL = 1;
+
+    private final StoreHistory history;
+    private final VersionStorage storage;
+    private final LeaseTable leases;
+    private final RevisionWriter writer;
+    private final Runnable publish;
+
+    RevisionImporter(
+            StoreHistory history, LeaseTable leases, RevisionWriter writer, Runnable publish) {
+        this.history = history;
+        this.storage = history.storage();
+        this.leases = leases;
+        this.writer = writer;
+        this.publish = publish;
+    }
+
+    /** Returns the first of the events that cannot be a part of the next revision, or null. */
+    public @Nullable KeyValue findMismatch(Iterator<KeyValue> events) {
+        long revision = history.revision() + 1;
+        // Nested transactions let etcd write a key again in the revision that has put it.
+        Map<Key, KeyVersion> put = new TreeMap<>();
+        while (events.hasNext()) {
+            KeyValue event = events.next();
+            KeyVersion earlier = put.get(event.key());
+            KeyVersion old = earlier == null ? writer.liveVersion(event.key()) : earlier;
+            if (event.modRevision() != revision || !follows(old, event)) {
+                return event;
+            }
+            if (earlier != null || !event.isTombstone()) {
+                put.put(event.key(), withoutValue(event));
+            }
+        }
+        return null;
+    }
+
+    private static boolean follows(@Nullable KeyVersion old, KeyValue event) {
+        if (old == null || old.isTombstone()) {
+            return event.version() == 1 && event.createRevision() == event.modRevision();
+        }
+        return event.isTombstone()
+                || (event.version() == old.version() + 1
+                        && event.createRevision() == old.createRevision());
+    }
+
+    private static KeyValue withoutValue(KeyValue event) {
+        return new KeyValue(
+                event.key(),
+                event.createRevision(),
+                event.modRevision(),
+                event.version(),
+                Value.EMPTY,
+                event.lease());
+    }
+
+    /**
+     * Writes events that have no {@linkplain #findMismatch mismatch} as the next revision. An
+     * unknown lease is taken for one that has ended.
+     */
+    public void write(Iterator<KeyValue> events) {
+        change(() -> events.forEachRemaining(this::write));
+    }
+
+    private void write(KeyValue event) {
+        if (event.lease() != 0 && !leases.has(event.lease())) {
+            leases.grant(event.lease(), ENDED_LEASE_TTL);
+        }
+        writer.copy(event);
+    }
+
+    /** Grants a lease, or changes its TTL. */
+    public void setLease(long id, long ttl) {
+        long bounded = Math.clamp(ttl, 1, Rules.TTL_MAX);
+        Lease old = leases.find(id);
+        if (id != 0 && (old == null || old.ttl() != bounded)) {
+            change(() -> leases.grant(id, bounded));
+        }
+    }
+
+    /** Ends a lease, unless it still has keys. */
+    public void removeLeaseIfUnused(long id) {
+        if (!leases.keys(id, Key.EMPTY).iterator().hasNext()) {
+            change(() -> writer.revoke(id));
+        }
+    }
+
+    /** Gives each lease its whole TTL. */
+    public void renewLeases() {
+        change(() ->
+                leases.all().stream()
+                        .filter(lease -> lease.remaining() != lease.ttl())
+                        .forEach(lease -> leases.setRemaining(lease.id(), lease.ttl())));
+    }
+
+    /**
+     * Raises the revision of a store on an engine, and compacts it there. Every watcher that has
+     * not reached {@code revision} is cancelled.
+     */
+    public void bump(long revision) {
+        change(() -> {
+            writer.skipTo(revision);
+            writer.compact(revision);
+            history.bump(revision);
+        });
+    }
+
+    private void change(Runnable action) {
+        storage.startCommand();
+        action.run();
+        publish.run();
+        storage.endCommand();
+    }
+}
