@@ -130,6 +130,7 @@
       <dependency><groupId>io.jangada</groupId><artifactId>backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>frontend</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>kubernetes</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.jangada</groupId><artifactId>standby</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>sim</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.jangada</groupId><artifactId>simtools</artifactId><version>${project.version}</version></dependency>
@@ -376,6 +377,7 @@
         <module>simtools</module>
         <module>frontend</module>
         <module>kubernetes</module>
+        <module>standby</module>
         <module>server</module>
         <module>e2e</module>
         <module>bench</module>

@@ -38,6 +38,7 @@
     <dependency><groupId>io.jangada</groupId><artifactId>backup</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>frontend</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>kubernetes</artifactId></dependency>
+    <dependency><groupId>io.jangada</groupId><artifactId>standby</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>api</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>tls</artifactId></dependency>

@@ -25,6 +25,14 @@
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>io.jangada</groupId><artifactId>kubernetes</artifactId></dependency>
+    <!-- The simulator has a source of its own, and needs no network. -->
+    <dependency>
+      <groupId>io.jangada</groupId>
+      <artifactId>standby</artifactId>
+      <exclusions>
+        <exclusion><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
   <build>
     <plugins>

@@ -34,6 +34,7 @@ enum ProjectModule {
     BACKUP,
     FRONTEND,
     KUBERNETES,
+    STANDBY,
     SERVER,
     BENCH,
     SIM,
@@ -57,11 +58,12 @@ enum ProjectModule {
             case BACKUP -> Set.of(DATABASE, EMBEDDED, API);
             case FRONTEND -> Set.of(KV, TRANSPORT, API, TLS);
             case KUBERNETES -> Set.of(EMBEDDED);
-            case SERVER -> Set.of(BACKUP, FRONTEND, KUBERNETES, ROCKSDB, WEB);
+            case STANDBY -> Set.of(BACKUP);
+            case SERVER -> Set.of(BACKUP, FRONTEND, KUBERNETES, STANDBY, ROCKSDB, WEB);
             case PLAYGROUND -> Set.of(SIM, WEB);
             case BENCH -> Set.of(SERVER, CLIENT);
             case SIM -> Set.of(DATABASE, CLIENT);
-            case SIMTOOLS -> Set.of(SIM, BACKUP, KUBERNETES);
+            case SIMTOOLS -> Set.of(SIM, BACKUP, KUBERNETES, STANDBY);
         };
     }
 

@@ -1,0 +1,98 @@
+package io.jangada.standby.etcd;
+
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.jangada.standby.source.Source;
+import io.jangada.standby.source.SourceConnection;
+import io.jangada.tls.Demands;
+import io.jangada.tls.Identity;
+import io.jangada.tls.Tls;
+import io.jangada.tls.Trust;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A source that speaks etcd's gRPC API. Each connection goes to the next of its endpoints. */
+public final class EtcdSource implements Source {
+    /** etcd closes a connection that pings more than once in 5 s. */
+    private static final long PING_SECONDS = 10;
+
+    private static final long PING_TIMEOUT_SECONDS = 10;
+    private static final int CONNECT_TIMEOUT_MILLIS = 2000;
+    private static final int MESSAGE_BYTES_MAX = 16 << 20;
+
+    private final SourceSettings settings;
+    private final Path scratchDirectory;
+    private final @Nullable SslContext tls;
+    private final AtomicInteger connections = new AtomicInteger();
+
+    /**
+     * @param scratchDirectory holds a snapshot while it is read; its files are deleted now
+     * @throws IOException if a file cannot be used
+     */
+    public EtcdSource(SourceSettings settings, Path scratchDirectory) throws IOException {
+        this.settings = settings;
+        this.scratchDirectory = scratchDirectory;
+        this.tls =
+                settings.endpoints().stream().anyMatch(SourceSettings.Endpoint::isTls)
+                        ? newTlsContext(settings)
+                        : null;
+        SnapshotDownload.deleteAll(scratchDirectory);
+    }
+
+    /**
+     * @throws IOException if a certificate or the key cannot be used
+     */
+    public static void checkFiles(SourceSettings settings) throws IOException {
+        SslContext _ = newTlsContext(settings);
+    }
+
+    private static SslContext newTlsContext(SourceSettings settings) throws IOException {
+        SslContextBuilder builder = SslContextBuilder.forClient();
+        if (settings.certificate() != null && settings.key() != null) {
+            builder.keyManager(Identity.of(settings.certificate(), settings.key()));
+        }
+        return GrpcSslContexts.configure(builder, SslProvider.JDK)
+                .trustManager(Trust.of(settings.caCertificates(), null, Demands.NONE))
+                .protocols(Tls.PROTOCOLS)
+                .build();
+    }
+
+    @Override
+    public String name() {
+        return settings.toString();
+    }
+
+    @Override
+    public SourceConnection connect() {
+        List<SourceSettings.Endpoint> endpoints = settings.endpoints();
+        SourceSettings.Endpoint endpoint =
+                endpoints.get(Math.floorMod(connections.getAndIncrement(), endpoints.size()));
+        NettyChannelBuilder builder =
+                NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
+                        .userAgent("jangada-standby")
+                        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                        .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+                        .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+                        .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .disableServiceConfigLookUp()
+                        .disableRetry()
+                        .directExecutor()
+                        .proxyDetector(_ -> null);
+        if (endpoint.isTls()) {
+            builder.sslContext(tls);
+        } else {
+            builder.usePlaintext();
+        }
+        return new EtcdConnection(new SourceChannel(builder, endpoint, settings), scratchDirectory);
+    }
+}

@@ -1,0 +1,150 @@
+package io.jangada.standby.etcd;
+
+import com.google.common.hash.Hashing;
+import com.google.common.io.ByteSource;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+
+import io.grpc.StatusException;
+import io.grpc.stub.BlockingClientCall;
+import io.jangada.api.etcdserverpb.MaintenanceGrpc;
+import io.jangada.api.etcdserverpb.SnapshotRequest;
+import io.jangada.api.etcdserverpb.SnapshotResponse;
+import io.jangada.backup.etcdfile.EtcdSnapshotFile;
+import io.jangada.kv.auth.AuthStore;
+import io.jangada.node.Image;
+import io.jangada.raft.Bytes;
+import io.jangada.transport.internal.text.ExceptionMessages;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** A snapshot of the source in a temporary file, which {@link #close} deletes. Thread-safe. */
+final class SnapshotDownload implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(SnapshotDownload.class.getName());
+
+    /** A member measures its store before the first response. */
+    private static final Duration SILENCE_MAX = Duration.ofMinutes(5);
+
+    /** The space that a download leaves to the log and the store. */
+    private static final long RESERVE_BYTES = 256 << 20;
+
+    private static final int HASH_BYTES = 32;
+
+    private final Path directory;
+    private @Nullable Path file;
+    private @Nullable EtcdSnapshotFile contents;
+    private @Nullable Image image;
+    private boolean closed;
+
+    SnapshotDownload(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Deletes what an earlier process has left. */
+    static void deleteAll(Path directory) throws IOException {
+        if (Files.isDirectory(directory)) {
+            MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+        }
+    }
+
+    synchronized void fetch(SourceChannel channel)
+            throws IOException, StatusException, InterruptedException, TimeoutException {
+        requireOpen();
+        file = Files.createTempFile(Files.createDirectories(directory), "snapshot-", ".db");
+        BlockingClientCall<SnapshotRequest, SnapshotResponse> call =
+                channel.stream(
+                        MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance());
+        call.halfClose();
+        try (OutputStream out = Files.newOutputStream(file)) {
+            SnapshotResponse response = read(call);
+            requireRoomFor(response == null ? 0 : response.getRemainingBytes());
+            for (; response != null; response = read(call)) {
+                response.getBlob().writeTo(out);
+            }
+        } finally {
+            call.cancel("the download has ended", null);
+        }
+    }
+
+    private static @Nullable SnapshotResponse read(BlockingClientCall<?, SnapshotResponse> call)
+            throws StatusException, InterruptedException, TimeoutException {
+        return call.read(SILENCE_MAX.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void requireRoomFor(long bytes) throws IOException {
+        long usable = Files.getFileStore(directory).getUsableSpace();
+        if (bytes > usable - RESERVE_BYTES) {
+            throw new IOException(
+                    "its snapshot has %d bytes, and %s has room for %d"
+                            .formatted(bytes, directory, Math.max(0, usable - RESERVE_BYTES)));
+        }
+    }
+
+    synchronized AuthStore.State readAuth() throws IOException {
+        Path fetched = Objects.requireNonNull(file);
+        ByteSource bytes = MoreFiles.asByteSource(fetched);
+        long end = Math.max(0, bytes.size() - HASH_BYTES);
+        if (!Arrays.equals(
+                bytes.slice(0, end).hash(Hashing.sha256()).asBytes(),
+                bytes.slice(end, HASH_BYTES).read())) {
+            throw new IOException("its snapshot does not match its SHA-256");
+        }
+        return EtcdSnapshotFile.readAuth(fetched);
+    }
+
+    /** Verifies the file, and sorts its keys for {@link #next}. */
+    synchronized void open() throws IOException {
+        requireOpen();
+        contents =
+                EtcdSnapshotFile.read(
+                        Objects.requireNonNull(file),
+                        EtcdSnapshotFile.HashCheck.REQUIRED,
+                        directory,
+                        _ -> {});
+        contents.warnings()
+                .forEach(warning -> LOG.log(Level.WARNING, "the source's snapshot: " + warning));
+        image = contents.openSnapshot(_ -> {});
+    }
+
+    synchronized Bytes next() throws IOException {
+        requireOpen();
+        return Objects.requireNonNullElse(Objects.requireNonNull(image).next(), Bytes.EMPTY);
+    }
+
+    private void requireOpen() throws IOException {
+        if (closed) {
+            throw new IOException("the download was abandoned");
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        if (image != null) {
+            image.close();
+        }
+        if (contents != null) {
+            contents.close();
+        }
+        try {
+            if (file != null) {
+                Files.deleteIfExists(file);
+            }
+        } catch (IOException kept) {
+            LOG.log(
+                    Level.WARNING,
+                    "cannot delete " + file + ": " + ExceptionMessages.describe(kept));
+        }
+    }
+}

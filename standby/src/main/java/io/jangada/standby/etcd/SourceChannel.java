@@ -1,0 +1,199 @@
+package io.jangada.standby.etcd;
+
+import io.grpc.Attributes;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.ClientTransportFilter;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import io.jangada.api.etcdserverpb.AuthGrpc;
+import io.jangada.api.etcdserverpb.AuthenticateRequest;
+import io.jangada.api.internal.BackupMetadata;
+import io.jangada.standby.source.StandbyException;
+import io.jangada.standby.source.StandbyException.Kind;
+import io.jangada.transport.internal.text.ExceptionMessages;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Makes blocking calls over one TCP connection, as the configured user. Thread-safe. */
+final class SourceChannel implements AutoCloseable {
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Metadata.Key<String> TOKEN =
+            Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> REQUIRE_LEADER =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+    private static final int FOREIGN_TEXT_MAX = 400;
+
+    // The fixed texts of etcd.
+    private static final String COMPACTED =
+            "etcdserver: mvcc: required revision has been compacted";
+    private static final String AUTH_NOT_ENABLED = "etcdserver: authentication is not enabled";
+    private static final String USER_EMPTY = "etcdserver: user name is empty";
+    private static final String PERMISSION_DENIED = "etcdserver: permission denied";
+    private static final List<String> STALE_TOKEN =
+            List.of(
+                    "etcdserver: invalid auth token",
+                    "etcdserver: revision of auth store is old",
+                    USER_EMPTY);
+
+    private final ManagedChannel channel;
+    private final SourceSettings.Endpoint endpoint;
+    private final SourceSettings settings;
+    private final AtomicInteger transports = new AtomicInteger();
+
+    /** Null before the first login, and empty if there is none. Guarded by this. */
+    private @Nullable String token;
+
+    SourceChannel(
+            NettyChannelBuilder builder,
+            SourceSettings.Endpoint endpoint,
+            SourceSettings settings) {
+        this.endpoint = endpoint;
+        this.settings = settings;
+        this.channel =
+                builder.addTransportFilter(
+                                new ClientTransportFilter() {
+                                    @Override
+                                    public Attributes transportReady(Attributes attributes) {
+                                        transports.incrementAndGet();
+                                        return attributes;
+                                    }
+                                })
+                        .build();
+    }
+
+    /** gRPC reconnects by itself, perhaps to a process with other data. */
+    void requireFirstTransport() {
+        if (transports.get() > 1) {
+            throw StandbyException.failed(endpoint + " has closed the connection");
+        }
+    }
+
+    <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws StatusException {
+        String used = token();
+        try {
+            return call(method, request, used);
+        } catch (StatusException refused) {
+            if (settings.user().isEmpty() || !STALE_TOKEN.contains(textOf(refused))) {
+                throw refused;
+            }
+            discard(used);
+            return call(method, request, token());
+        }
+    }
+
+    private <Q, R> R call(MethodDescriptor<Q, R> method, Q request, String used)
+            throws StatusException {
+        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(CALL_TIMEOUT);
+        return ClientCalls.blockingV2UnaryCall(withHeaders(used), method, options, request);
+    }
+
+    /** Starts a call with one request, and leaves its stream open. */
+    <Q, R> BlockingClientCall<Q, R> stream(MethodDescriptor<Q, R> method, Q request)
+            throws StatusException, InterruptedException {
+        BlockingClientCall<Q, R> call =
+                ClientCalls.blockingBidiStreamingCall(
+                        withHeaders(token()), method, CallOptions.DEFAULT);
+        call.write(request);
+        return call;
+    }
+
+    private Channel withHeaders(String used) {
+        Metadata headers = new Metadata();
+        // A member that is cut off then ends a watch, which would otherwise fall silent.
+        headers.put(REQUIRE_LEADER, "true");
+        headers.put(BackupMetadata.FORMAT, "etcd");
+        if (!used.isEmpty()) {
+            headers.put(TOKEN, used);
+        }
+        return ClientInterceptors.intercept(
+                channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    private synchronized String token() throws StatusException {
+        if (token == null) {
+            token = settings.user().isEmpty() ? "" : logIn(settings.user(), settings.password());
+        }
+        return token;
+    }
+
+    private synchronized void discard(String stale) {
+        token = stale.equals(token) ? null : token;
+    }
+
+    /** Returns no token while authentication is off. */
+    private String logIn(String user, String password) throws StatusException {
+        try {
+            AuthenticateRequest request =
+                    AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
+            return call(AuthGrpc.getAuthenticateMethod(), request, "").getToken();
+        } catch (StatusException refused) {
+            if (textOf(refused).equals(AUTH_NOT_ENABLED)) {
+                return "";
+            }
+            throw refused;
+        }
+    }
+
+    /** etcd 3.4 tells this only in response to a login, and logs one that fails. */
+    boolean isAuthEnabled() throws StatusException {
+        try {
+            return !logIn(settings.user(), settings.password()).isEmpty();
+        } catch (StatusException refused) {
+            if (refused.getStatus().getCode() == Status.Code.INVALID_ARGUMENT) {
+                return true;
+            }
+            throw refused;
+        }
+    }
+
+    private static String textOf(StatusException failure) {
+        return Objects.requireNonNullElse(
+                failure.getStatus().getDescription(), failure.getStatus().getCode().name());
+    }
+
+    StandbyException explain(StatusException failure) {
+        String text = textOf(failure);
+        if (text.equals(COMPACTED)) {
+            return new StandbyException(
+                    Kind.COMPACTED, "the source has compacted the standby's revision");
+        }
+        if (text.equals(USER_EMPTY) || text.equals(PERMISSION_DENIED)) {
+            return failed(
+                    text + "; --follow-user or --follow-cert must name a user with the role root");
+        }
+        if (failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return failed("no response within " + CALL_TIMEOUT.toSeconds() + " s");
+        }
+        Throwable cause = failure.getCause();
+        return failed(
+                cause == null ? text : ExceptionMessages.describe(ExceptionMessages.root(cause)));
+    }
+
+    /**
+     * @param text may come from the source
+     */
+    StandbyException failed(String text) {
+        String shown = text.substring(0, Math.min(text.length(), FOREIGN_TEXT_MAX));
+        return StandbyException.failed(endpoint + ": " + shown.replaceAll("\\p{C}", " "));
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+    }
+}

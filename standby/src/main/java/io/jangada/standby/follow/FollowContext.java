@@ -1,0 +1,30 @@
+package io.jangada.standby.follow;
+
+import io.jangada.node.Clock;
+import io.jangada.standby.source.Source;
+import io.jangada.standby.state.StandbyMachine;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.InstantSource;
+import java.util.function.LongSupplier;
+
+/**
+ * What the parts of a standby have of their member.
+ *
+ * @param source null if the member was started without one
+ * @param random supplies the fencing tokens
+ * @param pieceBytes about the size of one command
+ */
+public record FollowContext(
+        StandbyHost host,
+        StandbyMachine machine,
+        @Nullable Source source,
+        Clock clock,
+        InstantSource wallClock,
+        LongSupplier random,
+        int pieceBytes) {
+    public static final int PIECE_BYTES = 256 << 10;
+
+    static final String NO_SOURCE = "was started without --follow";
+}

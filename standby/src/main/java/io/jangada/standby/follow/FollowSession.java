@@ -1,0 +1,103 @@
+package io.jangada.standby.follow;
+
+import io.jangada.standby.source.StandbyException;
+import io.jangada.standby.source.StandbyException.Kind;
+import io.jangada.standby.state.SourceMark;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Follows the source over one connection. A session keeps nothing for the next: each one claims the
+ * standby, proves the source's history, and continues at the store's revision.
+ */
+final class FollowSession {
+    /** How a session gets the next revision. Each way is the remedy for the one before. */
+    enum Approach {
+        WATCH,
+        /**
+         * For a response that is too large. etcd takes quadratic time to split one of many events.
+         */
+        WATCH_IN_FRAGMENTS,
+        COPY
+    }
+
+    private final SessionLink link;
+    private final Approach approach;
+    private @Nullable SourceMonitor monitor;
+    private @Nullable CopyTransfer copy;
+
+    /** Exists once the session streams revisions. */
+    private @Nullable MetadataSync metadata;
+
+    FollowSession(SessionLink link, Approach approach) {
+        this.link = link;
+        this.approach = approach;
+    }
+
+    /**
+     * @param known what this member has learned since the standby's log last recorded it
+     */
+    void start(Supplier<SourceMark> known) {
+        link.supervise(link.claim().thenCompose(_ -> follow(new SourceMonitor(link, known.get()))));
+    }
+
+    private CompletableFuture<Void> follow(SourceMonitor source) {
+        monitor = source;
+        return source.check()
+                .thenCompose(_ -> {
+                    link.supervise(source.run());
+                    return link.state().hasCopy() && approach != Approach.COPY
+                            ? new HistoryCheck(link).run()
+                            : copy(source);
+                })
+                .thenCompose(_ -> {
+                    copy = null;
+                    new RevisionStream(link, source, approach == Approach.WATCH_IN_FRAGMENTS)
+                            .start();
+                    metadata = new MetadataSync(link);
+                    return metadata.run();
+                });
+    }
+
+    private CompletableFuture<Void> copy(SourceMonitor source) {
+        copy = new CopyTransfer(link, source);
+        return copy.run();
+    }
+
+    boolean isStreaming() {
+        return metadata != null;
+    }
+
+    /** The bytes sent so far if a copy is in progress, and otherwise -1. */
+    long copiedBytes() {
+        return copy == null ? -1 : copy.sentBytes();
+    }
+
+    /** Null until the source's history is proven, or a copy of it has begun. */
+    @Nullable SourceMark pollMark() {
+        if (monitor != null && isStreaming()) {
+            monitor.onApplied();
+        }
+        return monitor != null && (isStreaming() || copy != null) ? monitor.mark() : null;
+    }
+
+    /** Call it while the session streams. A refusal leaves the session running. */
+    CompletableFuture<Void> promote() {
+        CompletableFuture<Void> promoted =
+                new PlannedPromotion(
+                                link,
+                                Objects.requireNonNull(monitor),
+                                Objects.requireNonNull(metadata))
+                        .run();
+        link.supervise(
+                promoted.exceptionallyCompose(thrown ->
+                        StandbyException.of(thrown).kind() == Kind.REFUSED
+                                ? Scope.done()
+                                : CompletableFuture.failedFuture(thrown)));
+        return promoted;
+    }
+}

@@ -1,0 +1,82 @@
+package io.jangada.standby.follow;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Pin;
+import io.jangada.kv.Span;
+import io.jangada.kv.Store;
+import io.jangada.kv.internal.mvcc.KeyVersion;
+import io.jangada.kv.internal.mvcc.StoreHistory;
+import io.jangada.kv.internal.record.ApiAccess;
+import io.jangada.standby.source.StandbyException;
+import io.jangada.standby.state.KeyText;
+
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Compares the source with the standby at the standby's revision, before a session continues from
+ * there: the number of keys, and the keys that changed last.
+ */
+final class HistoryCheck {
+    private static final int KEYS_MAX = 16;
+
+    private final SessionLink link;
+    private final long revision;
+
+    HistoryCheck(SessionLink link) {
+        this.link = link;
+        this.revision = link.store().revision();
+    }
+
+    /** Fails as {@code COMPACTED} if the source no longer has that revision. */
+    CompletableFuture<Void> run() {
+        long keys = link.store().keys();
+        CompletableFuture<Void> checked =
+                link.ask(source -> source.count(Span.ALL, revision))
+                        .thenAccept(count -> {
+                            if (count != keys) {
+                                throw StandbyException.diverged(
+                                        "at revision %d the source has %d keys, and the standby %d"
+                                                .formatted(revision, count, keys));
+                            }
+                        });
+        for (Key key : sample()) {
+            checked = checked.thenCompose(_ -> compare(key));
+        }
+        return checked;
+    }
+
+    private SortedSet<Key> sample() {
+        SortedSet<Key> keys = new TreeSet<>();
+        Store store = link.store();
+        long oldest = Math.max(store.compactRevision(), StoreHistory.FIRST_WRITE_REVISION);
+        try (Pin pin =
+                Objects.requireNonNull(
+                        store.pin(Math.min(revision, Math.max(oldest, revision - KEYS_MAX))))) {
+            // The compact revision may have no event, so one key is taken from elsewhere.
+            pin.page(Span.ALL, 1, Long.MAX_VALUE, true).kvs().forEach(kv -> keys.add(kv.key()));
+            for (long at = revision; at >= Math.max(oldest, pin.revision()); at--) {
+                KeyVersion first = ApiAccess.get().history(store).changes(at).peekVersion();
+                if (first != null) {
+                    keys.add(first.key());
+                }
+            }
+        }
+        return keys;
+    }
+
+    private CompletableFuture<Void> compare(Key key) {
+        return link.ask(source -> source.read(Span.of(key), revision, 1))
+                .thenAccept(theirs -> {
+                    KeyValue ours = Versions.read(link.store(), key);
+                    if (!Versions.areSame(ours, theirs.isEmpty() ? null : theirs.getFirst())) {
+                        throw StandbyException.diverged(
+                                "key %s differs at revision %d"
+                                        .formatted(KeyText.quote(key), revision));
+                    }
+                });
+    }
+}

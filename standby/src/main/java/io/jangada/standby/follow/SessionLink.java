@@ -1,0 +1,113 @@
+package io.jangada.standby.follow;
+
+import io.jangada.kv.Refusal;
+import io.jangada.kv.Result;
+import io.jangada.kv.Store;
+import io.jangada.node.Outcome;
+import io.jangada.node.Reason;
+import io.jangada.raft.Bytes;
+import io.jangada.standby.source.Source;
+import io.jangada.standby.source.SourceConnection;
+import io.jangada.standby.source.StandbyException;
+import io.jangada.standby.state.StandbyCodec;
+import io.jangada.standby.state.StandbyCommand;
+import io.jangada.standby.state.StandbyState;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * The two ends of a session: its connection to the source, and its fencing token in the standby's
+ * log. The first failure of any of the session's activities ends it.
+ */
+final class SessionLink {
+    final FollowContext context;
+    final Scope scope;
+
+    private final long token;
+    private @Nullable SourceConnection connection;
+    private @Nullable StandbyException failure;
+
+    SessionLink(FollowContext context, TaskLoop loop) {
+        this.context = context;
+        this.scope = new Scope(loop);
+        this.token = context.random().getAsLong();
+    }
+
+    StandbyState state() {
+        return context.machine().state();
+    }
+
+    Store store() {
+        return context.machine().store();
+    }
+
+    SourceConnection connection() {
+        if (connection == null) {
+            connection = Objects.requireNonNull(context.source()).connect();
+        }
+        return connection;
+    }
+
+    <T> CompletableFuture<T> ask(Function<SourceConnection, CompletableFuture<T>> call) {
+        return scope.await(call.apply(connection()));
+    }
+
+    /** From its completion on, no other session changes the store while this one can. */
+    CompletableFuture<Void> claim() {
+        Source source = context.source();
+        return propose(new StandbyCommand.Claim(source == null ? state().source() : source.name()));
+    }
+
+    /** Completes when this member has applied the command, and fails unless it had its effect. */
+    CompletableFuture<Void> propose(StandbyCommand command) {
+        return scope.await(context.host().propose(StandbyCodec.encode(token, command)))
+                .thenAccept(outcome -> {
+                    if (outcome instanceof Outcome.Refused<Result>(Reason why)) {
+                        throw StandbyException.failed(
+                                "the standby's own log has not taken a command: " + why);
+                    }
+                    if (outcome instanceof Outcome.Applied<Result>(_, Refusal _)) {
+                        throw StandbyException.failed("another member has begun to follow");
+                    }
+                });
+    }
+
+    /**
+     * Stages {@code bytes} in pieces, up to the last {@code keptMax} or fewer, which it returns.
+     */
+    CompletableFuture<Bytes> stage(boolean isCopy, Bytes bytes, int keptMax) {
+        if (bytes.size() <= keptMax) {
+            return CompletableFuture.completedFuture(bytes);
+        }
+        int end = Math.min(bytes.size(), context.pieceBytes());
+        return propose(new StandbyCommand.Stage(isCopy, bytes.slice(0, end)))
+                .thenCompose(_ -> stage(isCopy, bytes.slice(end, bytes.size()), keptMax));
+    }
+
+    /** Ends the session if {@code activity} fails. */
+    void supervise(CompletableFuture<?> activity) {
+        CompletableFuture<?> _ =
+                activity.whenComplete((_, thrown) -> {
+                    if (thrown != null && failure == null) {
+                        failure = StandbyException.of(thrown);
+                        close();
+                    }
+                });
+    }
+
+    /** Why the session has ended, or null. */
+    @Nullable StandbyException failure() {
+        return failure;
+    }
+
+    void close() {
+        scope.close();
+        if (connection != null) {
+            connection.close();
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.jangada.standby.follow;
+
+import io.jangada.standby.source.SourceConnection;
+import io.jangada.standby.source.SourceConnection.LogEnd;
+import io.jangada.standby.source.SourceConnection.Position;
+import io.jangada.standby.source.StandbyException;
+import io.jangada.standby.state.SourceMark;
+import io.jangada.standby.state.StandbyCommand;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Asks the source where it is. That gives the lag, and shows a source that was wiped or restored,
+ * which may well have the same cluster ID.
+ */
+final class SourceMonitor {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final int CHECKS_PER_MARK = 5;
+    private static final int UNREACHED_MAX = 3600;
+
+    private record Sample(long revision, long startMillis) {}
+
+    private final SessionLink link;
+
+    /** The source's revisions that the store has yet to reach, oldest first. */
+    private final Queue<Sample> unreached = new ArrayDeque<>();
+
+    private SourceMark mark;
+    private long checks;
+
+    SourceMonitor(SessionLink link, SourceMark known) {
+        this.link = link;
+        this.mark = known;
+    }
+
+    /** Checks the source until that fails, and replicates the mark now and then. */
+    CompletableFuture<Void> run() {
+        return Scope.repeat(() ->
+                link.scope
+                        .sleep(INTERVAL)
+                        .thenCompose(_ -> check())
+                        .thenCompose(
+                                _ -> ++checks % CHECKS_PER_MARK == 0 ? replicate() : Scope.done())
+                        .thenApply(_ -> true));
+    }
+
+    private CompletableFuture<Void> replicate() {
+        return link.state().hasCopy()
+                ? link.propose(new StandbyCommand.SetMark(mark()))
+                : Scope.done();
+    }
+
+    /** Returns the source's revision, or fails if its history cannot be the standby's. */
+    CompletableFuture<Long> check() {
+        // Only what was known before the question bounds the answer.
+        SourceMark known = mark;
+        long ownRevision = link.store().revision();
+        long startMillis = link.context.wallClock().millis();
+        return link.ask(SourceConnection::logEnd)
+                .thenCompose(before ->
+                        link.ask(SourceConnection::position)
+                                .thenCompose(position ->
+                                        link.ask(SourceConnection::logEnd)
+                                                .thenApply(after -> {
+                                                    if (link.state().hasCopy()) {
+                                                        requireContinuation(
+                                                                known, ownRevision, position);
+                                                        requireSameLog(known, position, after);
+                                                    }
+                                                    record(position, before, startMillis);
+                                                    return position.revision();
+                                                })));
+    }
+
+    static void requireContinuation(SourceMark known, long ownRevision, Position position) {
+        if (position.clusterId() != known.clusterId()) {
+            throw new StandbyException(
+                    StandbyException.Kind.OTHER_CLUSTER,
+                    "the source is now cluster %x, but the standby holds the data of cluster %x"
+                            .formatted(position.clusterId(), known.clusterId()));
+        }
+        long reached = Math.max(known.revision(), ownRevision);
+        if (position.revision() < reached) {
+            throw StandbyException.diverged(
+                    "the source's revision has gone back from %d to %d"
+                            .formatted(reached, position.revision()));
+        }
+    }
+
+    private static void requireSameLog(SourceMark known, Position position, LogEnd after) {
+        if (after.term() < known.term()
+                || after.index() - position.revision() < known.logSurplus()) {
+            throw StandbyException.diverged(
+                    "the source's Raft log has begun again: it is at index %d of term %d, with revision %d"
+                            .formatted(after.index(), after.term(), position.revision()));
+        }
+    }
+
+    private void record(Position position, LogEnd before, long startMillis) {
+        mark =
+                new SourceMark(
+                        position.clusterId(),
+                        Math.max(mark.revision(), position.revision()),
+                        Math.max(mark.term(), before.term()),
+                        Math.max(mark.logSurplus(), before.index() - position.revision()),
+                        mark.syncedMillis());
+        if (unreached.size() < UNREACHED_MAX) {
+            unreached.add(new Sample(position.revision(), startMillis));
+        }
+    }
+
+    /** The source's highest revision so far. */
+    long sourceRevision() {
+        return mark.revision();
+    }
+
+    /** Counts the samples that the store has reached. Call it once their history is proven. */
+    void onApplied() {
+        while (!unreached.isEmpty() && unreached.element().revision <= link.store().revision()) {
+            mark = mark.withSyncedMillis(unreached.remove().startMillis);
+        }
+    }
+
+    SourceMark mark() {
+        return mark;
+    }
+}

@@ -1,0 +1,163 @@
+package io.jangada.standby.follow;
+
+import io.jangada.kv.Key;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Page;
+import io.jangada.kv.Pin;
+import io.jangada.kv.Span;
+import io.jangada.standby.source.SourceConnection;
+import io.jangada.standby.source.StandbyException;
+import io.jangada.standby.state.KeyText;
+import io.jangada.standby.state.StandbyState;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Compares the keys of the standby and its source, one page at a time. The standby's own keys bound
+ * each request, because etcd counts the whole range even for one page of it.
+ */
+final class StandbyVerifier {
+    private static final int PAGE_KEYS_MAX = 2000;
+    private static final int PAGE_BYTES_MAX = 1 << 20;
+
+    private final FollowContext context;
+    private final TaskLoop loop;
+    private @Nullable Run running;
+
+    StandbyVerifier(FollowContext context, TaskLoop loop) {
+        this.context = context;
+        this.loop = loop;
+    }
+
+    /** Any thread may call this. Callers that overlap share one comparison. */
+    CompletableFuture<Verification> verify() {
+        CompletableFuture<Verification> result = new CompletableFuture<>();
+        loop.execute(() -> {
+            CompletableFuture<?> _ =
+                    Scope.done()
+                            .thenCompose(_ -> start())
+                            .whenComplete((verification, thrown) -> {
+                                if (thrown == null) {
+                                    result.complete(verification);
+                                } else {
+                                    result.completeExceptionally(StandbyException.of(thrown));
+                                }
+                            });
+        });
+        return result;
+    }
+
+    private CompletableFuture<Verification> start() {
+        StandbyState state = context.machine().state();
+        if (!state.isStandby() || !state.hasCopy()) {
+            throw StandbyException.refused(
+                    state.isStandby()
+                            ? "the standby has no copy of its source yet"
+                            : "this cluster is not a standby");
+        }
+        if (context.source() == null) {
+            throw StandbyException.refused("this member " + FollowContext.NO_SOURCE);
+        }
+        if (running == null) {
+            Run run = new Run();
+            running = run;
+            return run.start();
+        }
+        return running.result;
+    }
+
+    void close() {
+        if (running != null) {
+            running.end(StandbyException.failed("this member is stopping"));
+        }
+    }
+
+    private final class Run {
+        private final CompletableFuture<Verification> result = new CompletableFuture<>();
+        private final SessionLink link = new SessionLink(context, loop);
+        private final Pin pin = link.store().pin();
+        private Key from = Span.ALL.key();
+        private long equalKeys;
+        private String difference = "";
+
+        CompletableFuture<Verification> start() {
+            CompletableFuture<?> _ =
+                    Scope.done()
+                            .thenCompose(_ -> link.ask(SourceConnection::position))
+                            .thenCompose(position -> {
+                                if (position.revision() >= pin.revision()) {
+                                    return Scope.repeat(this::comparePage);
+                                }
+                                difference =
+                                        "the source is only at revision " + position.revision();
+                                return Scope.done();
+                            })
+                            .whenComplete((_, thrown) -> end(thrown));
+            return result;
+        }
+
+        private void end(@Nullable Throwable thrown) {
+            running = null;
+            link.close();
+            pin.close();
+            if (thrown == null) {
+                result.complete(new Verification(pin.revision(), equalKeys, difference));
+            } else {
+                result.completeExceptionally(thrown);
+            }
+        }
+
+        private CompletableFuture<Boolean> comparePage() {
+            Page page = pin.page(Span.from(from), PAGE_KEYS_MAX, PAGE_BYTES_MAX, false);
+            Key next = page.next();
+            Span span = next == null ? Span.from(from) : Span.of(from, next);
+            return link.ask(source -> source.read(span, pin.revision(), page.kvs().size() + 1))
+                    .thenApply(theirs -> {
+                        compare(page.kvs(), theirs);
+                        from = next == null ? from : next;
+                        return next != null && difference.isEmpty();
+                    });
+        }
+
+        private void compare(List<KeyValue> ours, List<KeyValue> theirs) {
+            int common = Math.min(ours.size(), theirs.size());
+            int at = 0;
+            while (at < common && ours.get(at).equals(theirs.get(at))) {
+                at++;
+            }
+            equalKeys += at;
+            if (at < common) {
+                difference = describe(ours.get(at), theirs.get(at));
+            } else if (at < ours.size()) {
+                difference = onlyIn("standby", ours.get(at));
+            } else if (at < theirs.size()) {
+                difference = onlyIn("source", theirs.get(at));
+            }
+        }
+    }
+
+    private static String onlyIn(String side, KeyValue pair) {
+        return "key %s is only in the %s".formatted(KeyText.quote(pair.key()), side);
+    }
+
+    /** Values stay out of the text, since they may be secrets. */
+    private static String describe(KeyValue ours, KeyValue theirs) {
+        int order = ours.key().compareTo(theirs.key());
+        if (order != 0) {
+            return order < 0 ? onlyIn("standby", ours) : onlyIn("source", theirs);
+        }
+        String key = KeyText.quote(ours.key());
+        return numbersOf(ours).equals(numbersOf(theirs))
+                ? "key %s has different values".formatted(key)
+                : "key %s has %s in the standby, and %s in the source"
+                        .formatted(key, numbersOf(ours), numbersOf(theirs));
+    }
+
+    private static String numbersOf(KeyValue pair) {
+        return "create revision %d, mod revision %d, version %d and lease %x"
+                .formatted(pair.createRevision(), pair.modRevision(), pair.version(), pair.lease());
+    }
+}

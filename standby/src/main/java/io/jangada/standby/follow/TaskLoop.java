@@ -1,0 +1,61 @@
+package io.jangada.standby.follow;
+
+import io.jangada.node.Clock;
+import io.jangada.node.Part;
+
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** The tasks and timers of one {@link Part}, which run in its turns. */
+final class TaskLoop {
+    private static final int TASKS_PER_TURN_MAX = 256;
+
+    private record Timer(long dueNanos, long sequence, Runnable task) implements Comparable<Timer> {
+        @Override
+        public int compareTo(Timer other) {
+            return Long.signum(
+                    dueNanos == other.dueNanos
+                            ? sequence - other.sequence
+                            : dueNanos - other.dueNanos);
+        }
+    }
+
+    private final Clock clock;
+    private final Runnable wake;
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final Queue<Timer> timers = new PriorityQueue<>();
+    private long nextSequence;
+
+    TaskLoop(Clock clock, Runnable wake) {
+        this.clock = clock;
+        this.wake = wake;
+    }
+
+    /** Any thread may call this. */
+    void execute(Runnable task) {
+        tasks.add(task);
+        wake.run();
+    }
+
+    void schedule(long delayNanos, Runnable task) {
+        timers.add(new Timer(clock.now() + delayNanos, nextSequence++, task));
+    }
+
+    /** Returns whether tasks are left. */
+    boolean runSome() {
+        while (!timers.isEmpty() && clock.now() - timers.element().dueNanos >= 0) {
+            tasks.add(timers.remove().task);
+        }
+        for (int done = 0; done < TASKS_PER_TURN_MAX && !tasks.isEmpty(); done++) {
+            tasks.remove().run();
+        }
+        return !tasks.isEmpty();
+    }
+
+    long patience(long usual) {
+        return timers.isEmpty()
+                ? usual
+                : Math.clamp(timers.element().dueNanos - clock.now(), 0, usual);
+    }
+}

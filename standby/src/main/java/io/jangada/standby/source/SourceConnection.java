@@ -1,0 +1,88 @@
+package io.jangada.standby.source;
+
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Span;
+import io.jangada.kv.auth.AuthStore;
+import io.jangada.raft.Bytes;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A connection to one process of the source. It never reconnects, so what one call has shown of the
+ * source's history holds for the next. No method blocks. Each future completes on any thread, or
+ * fails with a {@link StandbyException}; only those of a watch and a snapshot may take long.
+ */
+public interface SourceConnection extends AutoCloseable {
+    record Position(long clusterId, long revision) {}
+
+    /** The term and the commit index of the member's Raft log. */
+    record LogEnd(long term, long index) {}
+
+    /**
+     * @param text changes with the users and roles
+     * @param isExact false if it may stay the same after a change, such as of a password
+     */
+    record AuthVersion(String text, boolean isExact) {}
+
+    /**
+     * One response of a watch.
+     *
+     * @param events may throw a {@link StandbyException}
+     * @param isFragment whether the next response may continue the last revision
+     */
+    record Events(Iterator<KeyValue> events, boolean isFragment) {}
+
+    /** A watch of all keys. It reads from the source only while a call is pending. */
+    interface Watch {
+        CompletableFuture<Events> next();
+    }
+
+    /** The source's store at one revision, which lasts until it or the connection is closed. */
+    interface Snapshot extends AutoCloseable {
+        /** Returns the next bytes in the store's snapshot format, and none after the last. */
+        CompletableFuture<Bytes> next();
+
+        @Override
+        void close();
+    }
+
+    /** Makes a linearizable read. The member has applied all up to its result for later calls. */
+    CompletableFuture<Position> position();
+
+    CompletableFuture<LogEnd> logEnd();
+
+    /** Counts keys. Like {@link #read}, it fails as {@code COMPACTED} if the revision is. */
+    CompletableFuture<Long> count(Span span, long revision);
+
+    CompletableFuture<List<KeyValue>> read(Span span, long revision, int limit);
+
+    /** Returns the compact revision, which must be above {@code compacted}. */
+    CompletableFuture<Long> compactRevisionAbove(long compacted);
+
+    /**
+     * @param inFragments whether the source should split large responses
+     */
+    Watch watch(long fromRevision, boolean inFragments);
+
+    /** The IDs of all leases, in ascending order. */
+    CompletableFuture<List<Long>> leases();
+
+    /** The granted TTL in seconds, or 0 if there is no such lease. */
+    CompletableFuture<Long> leaseTtl(long id);
+
+    /**
+     * @param wasEnabled whether authentication was on when the users were last read
+     */
+    CompletableFuture<AuthVersion> authVersion(boolean wasEnabled);
+
+    /** Reads the users with their password hashes, which costs a whole snapshot. */
+    CompletableFuture<AuthStore.State> readAuth();
+
+    CompletableFuture<Snapshot> snapshot();
+
+    /** Ends all calls. Idempotent. */
+    @Override
+    void close();
+}

@@ -1,0 +1,258 @@
+package io.jangada.standby.state;
+
+import io.jangada.database.DurableDatabase;
+import io.jangada.database.internal.engine.DatabaseMirror;
+import io.jangada.database.internal.engine.MirrorRecords;
+import io.jangada.kv.Compact;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Refusal;
+import io.jangada.kv.Result;
+import io.jangada.kv.ResultBudget;
+import io.jangada.kv.Store;
+import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.internal.command.RevisionImporter;
+import io.jangada.kv.internal.record.ApiAccess;
+import io.jangada.raft.Bytes;
+import io.jangada.standby.state.StandbyCommand.LeaseTtl;
+import io.jangada.standby.state.StandbyState.Phase;
+import io.jangada.standby.state.StandbyState.Promotion;
+import io.jangada.standby.state.StandbyState.Transfer;
+
+import java.util.List;
+
+/**
+ * Applies the commands of a standby to a database. The apply thread calls {@link #apply}, and any
+ * thread may call the other methods.
+ */
+public final class StandbyMachine {
+    /** The cluster version from which members know the standby's commands. */
+    public static final int CLUSTER_VERSION = 3;
+
+    /** A member that has to load a copy again catches up with the pieces that still arrive. */
+    private static final int PIECES_LOADED_PER_PIECE = 3;
+
+    private static final int GC_STEPS_PER_EVENT = 3;
+    private static final int GC_STEPS_MAX = 8192;
+
+    private record Decoded(Bytes record, StandbyState state) {}
+
+    private final DurableDatabase database;
+    private final DatabaseMirror mirror;
+    private final CopyLoader copy;
+    private volatile Decoded decoded = new Decoded(Bytes.EMPTY, StandbyState.NONE);
+
+    public StandbyMachine(DurableDatabase database) {
+        this.database = database;
+        this.mirror = DatabaseMirror.of(database);
+        this.copy = new CopyLoader(mirror);
+    }
+
+    public StandbyState state() {
+        MirrorRecords records = mirror.records();
+        Bytes record = records == null ? Bytes.EMPTY : records.state();
+        if (record.isEmpty()) {
+            return StandbyState.NONE;
+        }
+        Decoded last = decoded;
+        if (!last.record.equals(record)) {
+            last = new Decoded(record, StandbyCodec.decodeState(record));
+            decoded = last;
+        }
+        return last.state;
+    }
+
+    /** Whether only the source may change the store. */
+    public boolean isStandby() {
+        MirrorRecords records = mirror.records();
+        return records != null && records.isActive();
+    }
+
+    /** Whether the cluster may become a standby: it was never one, and was never written to. */
+    public boolean isUnused() {
+        return state().phase() == Phase.NONE
+                && store().revision() == 1
+                && store().leaseGrants() == 0
+                && auth().equals(AuthStore.State.INITIAL);
+    }
+
+    /** Do not keep the reference: a copy or a Raft snapshot replaces the store. */
+    public Store store() {
+        return database.store();
+    }
+
+    public AuthStore.State auth() {
+        return database.auth().state();
+    }
+
+    /**
+     * Applies a command of the standby or of the database. A standby rejects all of the latter,
+     * which only a member that has not applied the first claim can have proposed.
+     */
+    public Result apply(long index, Bytes command, ResultBudget budget) {
+        if (StandbyCodec.matches(command)) {
+            return apply(index, StandbyCodec.decode(command))
+                    ? new Result.Done(store().revision())
+                    : Refusal.NOT_KEEPER;
+        }
+        return isStandby() ? Refusal.PERMISSION_DENIED : database.apply(index, command, budget);
+    }
+
+    private boolean apply(long index, StandbyCodec.Entry entry) {
+        StandbyState state = state();
+        boolean isCurrent = state.isStandby() && entry.token() == state.token();
+        boolean follows = isCurrent && state.phase() == Phase.FOLLOWING;
+        boolean continuesCopy = follows && state.hasCopy();
+        return switch (entry.command()) {
+            case StandbyCommand.Claim(String source) ->
+                    (state.isStandby() || isUnused()) && claim(entry.token(), source);
+            case StandbyCommand.Stage stage -> follows && stage(index, stage);
+            case StandbyCommand.InstallCopy install -> follows && install(install);
+            case StandbyCommand.WriteRevisions revisions -> continuesCopy && write(revisions);
+            case StandbyCommand.SetLeases(List<LeaseTtl> leases) ->
+                    continuesCopy && setLeases(leases);
+            case StandbyCommand.SetAuth(AuthStamp stamp, AuthStore.State auth) ->
+                    continuesCopy && setAuth(auth(), auth, stamp);
+            case StandbyCommand.CompactTo(long revision) -> continuesCopy && compact(revision);
+            case StandbyCommand.SetMark(SourceMark mark) -> continuesCopy && save(state.with(mark));
+            case StandbyCommand.Stop(String reason) -> follows && stop(reason);
+            case StandbyCommand.Promote promote -> isCurrent && state.hasCopy() && promote(promote);
+        };
+    }
+
+    private boolean save(StandbyState next) {
+        mirror.recordsOnDisk().setState(StandbyCodec.encode(next), next.isStandby());
+        return true;
+    }
+
+    private boolean claim(long token, String source) {
+        endTransfer();
+        return save(state().claimed(token, source));
+    }
+
+    private void endTransfer() {
+        Transfer transfer = state().transfer();
+        if (transfer.pieces() > 0) {
+            copy.discard();
+            mirror.recordsOnDisk().deletePieces(transfer.id(), transfer.pieces());
+            save(state().with(Transfer.NONE));
+        }
+    }
+
+    private boolean stage(long index, StandbyCommand.Stage stage) {
+        Transfer before = state().transfer();
+        if (before.pieces() > 0 && before.isCopy() != stage.isCopy()) {
+            return false;
+        }
+        long id = before.pieces() == 0 ? index : before.id();
+        Transfer after = new Transfer(id, before.pieces() + 1, stage.isCopy());
+        mirror.recordsOnDisk().writePiece(id, before.pieces(), stage.piece());
+        if (stage.isCopy()) {
+            copy.advance(after, PIECES_LOADED_PER_PIECE);
+        }
+        return save(state().with(after));
+    }
+
+    private boolean install(StandbyCommand.InstallCopy install) {
+        Transfer transfer = state().transfer();
+        if (!transfer.isCopy()) {
+            return false;
+        }
+        AuthStore.State authBefore = auth();
+        String defect = copy.install(transfer);
+        if (defect != null) {
+            stop("the source's snapshot cannot be restored: " + defect);
+            return false;
+        }
+        // The pieces have stayed behind in the engine of the old store.
+        save(state().with(Transfer.NONE).with(install.mark()).withCopy());
+        return setAuth(authBefore, auth(), install.auth());
+    }
+
+    private boolean write(StandbyCommand.WriteRevisions revisions) {
+        Transfer transfer = state().transfer();
+        if (transfer.isCopy()) {
+            return false;
+        }
+        MirrorRecords records = mirror.recordsOnDisk();
+        EventStream events =
+                new EventStream(
+                        number ->
+                                number < transfer.pieces()
+                                        ? records.readPiece(transfer.id(), number)
+                                        : revisions.tail(),
+                        transfer.pieces() + 1);
+        setLeases(revisions.leases());
+        RevisionImporter importer = importer();
+        while (events.hasRevision()) {
+            KeyValue mismatch = importer.findMismatch(events.fork().nextRevision());
+            if (mismatch != null) {
+                stop(
+                        "the source's change of key %s in revision %d does not follow from revision %d of the standby"
+                                .formatted(
+                                        KeyText.quote(mismatch.key()),
+                                        mismatch.modRevision(),
+                                        store().revision()));
+                return false;
+            }
+            importer.write(events.nextRevision());
+        }
+        endTransfer();
+        store().collectGarbage((int) Math.min(GC_STEPS_MAX, GC_STEPS_PER_EVENT * events.count()));
+        return true;
+    }
+
+    private RevisionImporter importer() {
+        return ApiAccess.get().importer(store());
+    }
+
+    private boolean setLeases(List<LeaseTtl> leases) {
+        RevisionImporter importer = importer();
+        for (LeaseTtl lease : leases) {
+            if (lease.ttl() > 0) {
+                importer.setLease(lease.id(), lease.ttl());
+            } else {
+                importer.removeLeaseIfUnused(lease.id());
+            }
+        }
+        return true;
+    }
+
+    /** Tokens and open watches are checked again only if the auth revision rises. */
+    private boolean setAuth(AuthStore.State before, AuthStore.State next, AuthStamp stamp) {
+        boolean differs = !withRevision(next, before.revision()).equals(before);
+        AuthStore.State adopted =
+                withRevision(
+                        next, Math.max(next.revision(), before.revision() + (differs ? 1 : 0)));
+        if (!adopted.equals(auth())) {
+            mirror.replaceAuth(adopted);
+        }
+        return save(state().with(stamp));
+    }
+
+    private static AuthStore.State withRevision(AuthStore.State state, long revision) {
+        return new AuthStore.State(state.enabled(), revision, state.users(), state.permissions());
+    }
+
+    private boolean compact(long revision) {
+        Result _ = store().apply(new Compact(revision), Long.MAX_VALUE);
+        return true;
+    }
+
+    private boolean stop(String reason) {
+        endTransfer();
+        return save(state().stopped(reason));
+    }
+
+    private boolean promote(StandbyCommand.Promote promote) {
+        Promotion promotion = promote.promotion();
+        if (promotion.lastRevision() != store().revision()) {
+            return false;
+        }
+        endTransfer();
+        importer().renewLeases();
+        if (promotion.bumpedRevision() > store().revision()) {
+            importer().bump(promotion.bumpedRevision());
+        }
+        return save(state().with(promote.mark()).promoted(promotion));
+    }
+}
