@@ -7,6 +7,7 @@ import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.AuthenticateRequest;
 import io.jangada.api.etcdserverpb.AuthenticateResponse;
 import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.client.internal.ClientAccess;
 import io.jangada.client.internal.ClientTlsConfig;
 import io.jangada.client.internal.Endpoint;
 import io.jangada.client.retry.Endpoints;
@@ -52,6 +53,10 @@ public final class Client implements AutoCloseable {
 
     private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(5);
     private static final Duration CONNECT_TIMEOUT_DEFAULT = Duration.ofSeconds(2);
+
+    static {
+        ClientAccess.register(client -> new ClientUnaryCaller((Client) client));
+    }
 
     final ClusterConnections connections;
     final @Nullable ClientSessions sessions;

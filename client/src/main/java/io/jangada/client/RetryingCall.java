@@ -177,7 +177,7 @@ final class RetryingCall<Q, R, T> {
         return write != null
                 ? write.attemptNanos(slowAttempts, now, deadlineNanos)
                 : Retry.STANDARD.attemptNanos(
-                        rpc.isIdempotent(),
+                        rpc.mayAbandonSlowAttempt(),
                         connections.endpoints().count(),
                         slowAttempts,
                         now,

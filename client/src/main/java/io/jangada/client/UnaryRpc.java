@@ -26,6 +26,8 @@ record UnaryRpc<Q, R>(
     enum Retryable {
         /** The method is idempotent. */
         ALWAYS,
+        /** The method is idempotent, but can take minutes, so a slow attempt is not abandoned. */
+        AFTER_FAILURE,
         /** Only in a session, in which Jangada applies the request once. */
         IN_SESSION,
         NEVER
@@ -33,6 +35,10 @@ record UnaryRpc<Q, R>(
 
     static <Q, R> UnaryRpc<Q, R> idempotent(MethodDescriptor<Q, R> method) {
         return new UnaryRpc<>(method, Retryable.ALWAYS, false);
+    }
+
+    static <Q, R> UnaryRpc<Q, R> longRunning(MethodDescriptor<Q, R> method) {
+        return new UnaryRpc<>(method, Retryable.AFTER_FAILURE, false);
     }
 
     static <Q, R> UnaryRpc<Q, R> inSession(MethodDescriptor<Q, R> method) {
@@ -53,6 +59,10 @@ record UnaryRpc<Q, R>(
     }
 
     boolean isIdempotent() {
+        return retryable == Retryable.ALWAYS || retryable == Retryable.AFTER_FAILURE;
+    }
+
+    boolean mayAbandonSlowAttempt() {
         return retryable == Retryable.ALWAYS;
     }
 

@@ -22,6 +22,7 @@ import io.jangada.client.cli.command.LeaseCommands;
 import io.jangada.client.cli.command.LockCommands;
 import io.jangada.client.cli.command.MemberCommands;
 import io.jangada.client.cli.command.SnapshotCommands;
+import io.jangada.client.cli.command.StandbyCommands;
 import io.jangada.client.cli.command.TopCommand;
 import io.jangada.client.cli.command.TxnScriptParser;
 import io.jangada.client.cli.command.WatchCommand;
@@ -166,6 +167,10 @@ public final class CommandRunner {
                             .run(client());
             case "revert" -> {
                 return new RevertCommand(flags, settings, environment, console).run(client());
+            }
+            case "standby" -> {
+                StandbyCommands commands = new StandbyCommands(flags, settings, console);
+                return commands.run(command, client()) ? EXIT_SUCCESS : EXIT_FAILURE;
             }
             case "downgrade" -> downgrade();
             case "move-leader" -> moveLeader();

@@ -1,5 +1,5 @@
 /**
- * Endpoint parsing and TLS settings, shared by the client and its command line.
+ * Endpoint parsing, TLS settings and internal calls, shared by the client and its command line.
  *
  * <p>Internal to Jangada: not exported, and outside the compatibility promise.
  */

@@ -47,6 +47,7 @@ public final class CommandSpecs {
         ClusterToolSpecs.addRevert(root);
         AuthCommandSpecs.addRole(root);
         addSnapshot(root);
+        StandbySpec.addTo(root);
         TopSpec.addTo(root);
         AuthCommandSpecs.addUser(root);
         root.addCommand("version", "", "Prints the version.");
