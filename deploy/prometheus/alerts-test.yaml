@@ -426,3 +426,60 @@ tests:
             exp_annotations:
               summary: Member a makes no progress in the stage disk. Stop no other member.
               runbook: docs/monitoring.md#a-stalled-member
+
+  - interval: 1m
+    input_series:
+      - series: jangada_standby_lag_seconds{job="jangada", instance="a"}
+        values: 1x5 61+60x30
+      - series: jangada_standby_lag_seconds{job="jangada-2", instance="b"}
+        values: 60x40
+    alert_rule_test:
+      - {alertname: JangadaStandbyBehind, eval_time: 10m, exp_alerts: []}
+      - alertname: JangadaStandbyBehind
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada}
+            exp_annotations:
+              summary: The standby jangada is more than a minute behind its source.
+              runbook: docs/standby.md#if-it-falls-behind
+
+  - interval: 1m
+    input_series:
+      - series: jangada_standby_state{job="jangada", instance="a", state="interrupted"}
+        values: 1x5 0x30
+      - series: jangada_standby_state{job="jangada", instance="a", state="stopped"}
+        values: 0x5 1x30
+    alert_rule_test:
+      - {alertname: JangadaStandbyStopped, eval_time: 6m, exp_alerts: []}
+      - alertname: JangadaStandbyStopped
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: jangada}
+            exp_annotations:
+              summary: The standby jangada has stopped following its source.
+              runbook: docs/standby.md#if-it-has-stopped
+
+  # The backup's alerts are silent until a standby is promoted.
+  - interval: 1m
+    input_series:
+      - series: jangada_standby_state{job="jangada", instance="a", state="promoted"}
+        values: 0x380 1x20
+      - series: jangada_backup_uploading{job="jangada", instance="a"}
+        values: 0x400
+      - series: jangada_backup_lag_seconds{job="jangada", instance="a"}
+        values: 60x400
+      - series: jangada_backup_damaged_files_total{job="jangada", instance="a"}
+        values: 0x360 1x40
+      - series: jangada_backup_last_verified_timestamp_seconds{job="jangada", instance="a"}
+        values: '-172900+0x400'
+    alert_rule_test:
+      - {alertname: JangadaBackupBehind, eval_time: 375m, exp_alerts: []}
+      - {alertname: JangadaBackupDamaged, eval_time: 375m, exp_alerts: []}
+      - {alertname: JangadaBackupUnverified, eval_time: 375m, exp_alerts: []}
+      - alertname: JangadaBackupBehind
+        eval_time: 385m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada}
+            exp_annotations:
+              summary: The continuous backup of jangada is behind or failing.
+              runbook: docs/continuous-backup.md#when-the-target-fails

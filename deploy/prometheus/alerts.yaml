@@ -191,11 +191,13 @@ groups:
           runbook: docs/monitoring.md#alerts
 
       # Only the member that uploads reports a lag or a failure, and that member changes.
+      # A standby pauses its continuous backup until it is promoted.
       - alert: JangadaBackupBehind
         expr: >-
-          max by (job) (jangada_backup_lag_seconds{job=~".*jangada.*"}) > 30
+          (max by (job) (jangada_backup_lag_seconds{job=~".*jangada.*"}) > 30
           or max by (job) (jangada_backup_failing{job=~".*jangada.*"}) == 1
-          or max by (job) (jangada_backup_uploading{job=~".*jangada.*"}) == 0
+          or max by (job) (jangada_backup_uploading{job=~".*jangada.*"}) == 0)
+          unless max by (job) (jangada_standby_state{job=~".*jangada.*", state="promoted"}) == 0
         for: 2m
         labels:
           severity: warning
@@ -204,7 +206,9 @@ groups:
           runbook: docs/continuous-backup.md#when-the-target-fails
 
       - alert: JangadaBackupDamaged
-        expr: max by (job) (increase(jangada_backup_damaged_files_total{job=~".*jangada.*"}[1h])) > 0
+        expr: >-
+          max by (job) (increase(jangada_backup_damaged_files_total{job=~".*jangada.*"}[1h])) > 0
+          unless max by (job) (jangada_standby_state{job=~".*jangada.*", state="promoted"}) == 0
         for: 1m
         labels:
           severity: warning
@@ -213,10 +217,30 @@ groups:
           runbook: docs/continuous-backup.md#when-a-file-is-damaged
 
       - alert: JangadaBackupUnverified
-        expr: time() - max by (job) (jangada_backup_last_verified_timestamp_seconds{job=~".*jangada.*"}) > 2 * 86400
+        expr: >-
+          time() - max by (job) (jangada_backup_last_verified_timestamp_seconds{job=~".*jangada.*"}) > 2 * 86400
+          unless max by (job) (jangada_standby_state{job=~".*jangada.*", state="promoted"}) == 0
         for: 6h
         labels:
           severity: warning
         annotations:
           summary: The continuous backup of {{ $labels.job }} is overdue for verification.
           runbook: docs/continuous-backup.md#when-a-file-is-damaged
+
+      - alert: JangadaStandbyBehind
+        expr: max by (job) (jangada_standby_lag_seconds{job=~".*jangada.*"}) > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The standby {{ $labels.job }} is more than a minute behind its source.
+          runbook: docs/standby.md#if-it-falls-behind
+
+      - alert: JangadaStandbyStopped
+        expr: max by (job) (jangada_standby_state{job=~".*jangada.*", state="stopped"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The standby {{ $labels.job }} has stopped following its source.
+          runbook: docs/standby.md#if-it-has-stopped
