@@ -116,6 +116,41 @@ test('says when the backup is more than 10 s behind, or the leader has no target
   await page.unrouteAll({ behavior: 'ignoreErrors' });
 });
 
+test('shows the state of a standby as its leader reports it, until the promotion', async ({ page }) => {
+  const [, follower] = await roles();
+  const following = { state: 'following', source: 'old:2379', revision: '40', sourceRevision: '43', lagMillis: '400' };
+  let standby = following;
+  await page.route('**/api/state', async (route) => {
+    const state = await (await route.fetch()).json();
+    for (const { report } of state.members.filter((member) => member.report)) {
+      report.standby = report.role === 'LEADER' ? standby : { ...following, lagMillis: '5000' };
+      report.backup.uploading = false;
+    }
+    await route.fulfill({ json: state });
+  });
+  await open(page, follower);
+  const notice = page.locator('.notice', { hasText: 'standby' });
+  await expect(notice).toContainText(/is following old:2379.*3 revisions and under 1 s behind/s);
+  await expect(notice).toHaveClass(/accent/);
+  await expect(page.getByRole('main')).toContainText('Paused until this standby is promoted');
+
+  standby = { ...following, lagMillis: '75000' };
+  await expect(notice).toContainText('1 min 15 s behind');
+  await expect(notice).toHaveClass(/warning/);
+
+  standby = { ...following, state: 'interrupted', source: undefined };
+  await expect(notice).toContainText(/cannot follow its source.*root's console/s);
+  await expect(notice).toHaveClass(/warning/);
+
+  standby = { ...following, state: 'stopped', problem: SCRIPT_TAG };
+  await expect(notice).toContainText(`It stays at revision 40. ${SCRIPT_TAG}`);
+  await expect(notice).toHaveClass(/danger/);
+
+  standby = { ...following, state: 'promoted' };
+  await expect(notice).toHaveCount(0);
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
+});
+
 test('the charts follow the load', async ({ page }) => {
   const [leader] = await roles();
   await open(page, leader);

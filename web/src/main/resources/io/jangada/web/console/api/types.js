@@ -19,7 +19,8 @@
 
 /** @typedef {{authEnabled: boolean, user: string, expired: boolean, unrestricted: boolean, readable: {key: string, end: string}[]}} Access */
 /** @typedef {{id: string, name: string, peerUrls: string[], clientUrls: string[], voter: boolean, learner: boolean, release: string, refused: boolean, report?: Report}} Member */
-/** @typedef {{role: string, term: string, leader?: string, commitIndex: string, appliedIndex: string, caughtUp: boolean, storeBytes: string, alarms: string[], followers: Follower[], storage?: StorageHealth, notReady?: {cause: string, reason: string, stage?: string}, backup?: BackupReport}} Report */
+/** @typedef {{role: string, term: string, leader?: string, commitIndex: string, appliedIndex: string, caughtUp: boolean, storeBytes: string, alarms: string[], followers: Follower[], storage?: StorageHealth, notReady?: {cause: string, reason: string, stage?: string}, backup?: BackupReport, standby?: StandbyReport}} Report */
+/** @typedef {{state: string, source?: string, revision: string, sourceRevision: string, lagMillis: string, problem?: string}} StandbyReport */
 /** @typedef {{uploading: boolean, failing: boolean, lagMillis: string, newestRevision?: string, newestTimeMillis?: string, lastFullTimeMillis?: string, lastVerifiedTimeMillis?: string, target?: string, error?: string}} BackupReport */
 /** @typedef {{damagedEntries: number, repairedEntries: string, scrubPasses: string, awaitsSnapshot: boolean}} StorageHealth */
 /** @typedef {{id: string, matchIndex: string, lag: string, responsive: boolean, appliedLag?: string}} Follower */

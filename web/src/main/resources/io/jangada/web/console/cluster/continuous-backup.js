@@ -3,6 +3,7 @@ import { html, nothing } from '../../shared/html.js';
 import { userText } from '../ui/components.js';
 import { formatDuration, formatInteger, formatTime } from '../ui/format.js';
 import { leaderOf, memberName } from './health.js';
+import { standbyOf } from './standby.js';
 
 /** @typedef {import('../api/types.js').ClusterState} ClusterState */
 
@@ -47,6 +48,7 @@ export function backupSummary(state) {
   const uploader = uploaderOf(state);
   const backup = uploader?.report?.backup;
   if (!uploader || !backup) {
+    if (hasTarget(state) && standbyOf(state)) return 'Paused until this standby is promoted';
     if (hasTarget(state)) return 'Its age is unknown, because no member that responds is uploading';
     return html`${state.members.every((member) => member.report) ? 'Off' : 'Off on the members that respond'}; <code>--backup-to</code> turns it on`;
   }

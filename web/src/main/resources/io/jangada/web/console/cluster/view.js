@@ -11,6 +11,7 @@ import { clusterHealth, isRefusedHere, leaderOf, memberName, selfOf } from './he
 import { membersTable } from './members.js';
 import { memoryKinds, memoryTotal } from './memory.js';
 import { ring } from './ring.js';
+import { standbyNotice } from './standby.js';
 import { timeline } from './timeline.js';
 
 /** @typedef {import('../api/types.js').ClusterState} ClusterState */
@@ -48,6 +49,7 @@ function notices(state) {
   return html`${self.report.leader ? nothing : leaderless}
     ${state.members.map(notReadyNotice)}
     ${state.members.map(refusedNotice)}
+    ${standbyNotice(state)}
     ${backupNotice(state)}
     ${activeAlarms(state).map((alarm) => html`<p class="notice danger" role="alert"><strong>Alarm ${userText(alarm)}.</strong>
       Writes that need space are rejected. Delete keys and compact, or free disk space.</p>`)}`;
