@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.VersionedStatus;
+import io.jangada.database.DurableDatabase;
 import io.jangada.e2e.membership.JoiningMember;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.JangadaCommand;
@@ -255,7 +256,7 @@ final class RollingUpgradeIT {
                 .as(refused.out())
                 .isIn(JangadaCommand.NOT_STARTED, JangadaCommand.HALTED);
         startNew(2);
-        assertClusterVersion(ClusterVersion.LATEST);
+        assertClusterVersion(DurableDatabase.ENGINE_CLUSTER_VERSION);
 
         try (JoiningMember joiner = new JoiningMember("old", cluster.directory())) {
             long id = joiner.add(client, true).id();
@@ -280,7 +281,7 @@ final class RollingUpgradeIT {
             int i = member;
             Await.sparingly(
                     "the version rises on m" + i,
-                    () -> status(i).clusterVersion() == ClusterVersion.LATEST);
+                    () -> status(i).clusterVersion() == DurableDatabase.ENGINE_CLUSTER_VERSION);
             // A member that was behind receives a store on disk as a snapshot, and moves none.
             Await.sparingly(
                     "the store of m" + i + " is on disk",

@@ -37,6 +37,7 @@ enum MethodKind {
         ADMIN.add("etcdserverpb.Auth", "UserGrantRole UserRevokeRole RoleAdd RoleDelete");
         ADMIN.add("etcdserverpb.Auth", "RoleGrantPermission RoleRevokePermission");
         ADMIN.add("jangadapb.Admin", "MemberReadmit");
+        ADMIN.add("jangadapb.Standby", "Verify Promote");
         LOGIN.add("etcdserverpb.Auth", "Authenticate");
         READ.add("etcdserverpb.KV", "Range RangeStream");
         READ.add("etcdserverpb.Watch", "Watch");
@@ -48,6 +49,7 @@ enum MethodKind {
         READ.add("jangadapb.Keys", "List Usage");
         ROUTINE.add("etcdserverpb.Lease", "LeaseKeepAlive");
         ROUTINE.add("etcdserverpb.Maintenance", "Status");
+        ROUTINE.add("jangadapb.Standby", "Status");
         ROUTINE.add("jangadapb.Session", "Check");
         ROUTINE.add("grpc.health.v1.Health", "Check List Watch");
         ROUTINE.add("grpc.reflection.v1.ServerReflection", "ServerReflectionInfo");

@@ -40,6 +40,7 @@ import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.jangadapb.KeyListRequest;
 import io.jangada.api.jangadapb.KeyUsageRequest;
 import io.jangada.api.jangadapb.MemberReadmitRequest;
+import io.jangada.api.jangadapb.StandbyPromoteRequest;
 import io.jangada.api.v3electionpb.CampaignRequest;
 import io.jangada.api.v3electionpb.LeaderRequest;
 import io.jangada.api.v3electionpb.ProclaimRequest;
@@ -171,6 +172,8 @@ public final class RequestSummary {
             case MemberRemoveRequest remove -> addId("member", remove.getID());
             case MemberPromoteRequest promote -> addId("member", promote.getID());
             case MemberReadmitRequest readmit -> addId("member", readmit.getID());
+            case StandbyPromoteRequest promote ->
+                    addName("mode", promote.getForce() ? "FORCED" : "PLANNED");
             case MoveLeaderRequest move -> addId("member", move.getTargetID());
             case AlarmRequest alarm -> {
                 addName("action", alarm.getAction().name());

@@ -7,6 +7,7 @@ import io.jangada.backup.archive.RestorePoint;
 import io.jangada.backup.bbolt.BboltReader;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
+import io.jangada.database.DurableDatabase;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.offline.BackupRestorer;
 import io.jangada.node.ClusterVersion;
@@ -310,10 +311,10 @@ public final class SnapshotCommand implements Callable<Integer> {
                 paramLabel = "N",
                 description =
                         "Cluster version at which the new cluster starts (default: "
-                                + ClusterVersion.LATEST
+                                + DurableDatabase.ENGINE_CLUSTER_VERSION
                                 + "). With 1, the store stays in memory and 0.4.0 can run the"
                                 + " member; that needs a backup from cluster version 1.")
-        private int clusterVersion = ClusterVersion.LATEST;
+        private int clusterVersion = DurableDatabase.ENGINE_CLUSTER_VERSION;
 
         @Override
         public Integer call() throws StartupException {

@@ -11,6 +11,7 @@ import io.jangada.node.SnapshotPolicy;
 import io.jangada.server.etcd.rpc.UserRateLimiter;
 import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcd.state.JwtTokens;
+import io.jangada.standby.etcd.SourceSettings;
 
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,7 @@ import java.util.TreeMap;
  * @param compaction the auto-compaction policy, or null to keep all history
  * @param backupFormat the format of a backup whose client asks for none
  * @param continuousBackup null if the member has no backup target
+ * @param source null unless the member was started with {@code --follow}
  * @param signedTokens the JWT settings, or null for simple tokens, which go through the log
  * @param tokenTtl how long an unused simple token stays valid
  * @param bcryptCost the base-2 logarithm of the number of bcrypt rounds
@@ -111,6 +113,7 @@ public record ServerConfig(
         AutoCompaction.@Nullable Policy compaction,
         BackupFormat backupFormat,
         @Nullable ContinuousBackupConfig continuousBackup,
+        @Nullable SourceSettings source,
         @Nullable JwtTokens signedTokens,
         Duration tokenTtl,
         int bcryptCost,
@@ -171,7 +174,7 @@ public record ServerConfig(
                         flags.get(ServerFlags.MAX_LEARNERS, warnings).intValue(),
                         flags.get(ServerFlags.LEADER_PRIORITY, warnings).intValue(),
                         reads.equals("lease") ? ReadMode.LEASE : ReadMode.READ_INDEX,
-                        flags.get(ServerFlags.MAX_CLUSTER_VERSION, warnings).intValue(),
+                        StandbyFlags.maxClusterVersion(flags, warnings),
                         flags.get(ServerFlags.FORCE_NEW_CLUSTER),
                         flags.get(ServerFlags.HEARTBEAT_INTERVAL, warnings).intValue(),
                         electionMillis,
@@ -193,6 +196,7 @@ public record ServerConfig(
                         resources.compaction(),
                         backupFormat(flags),
                         ContinuousBackupConfig.of(flags, directory, warnings),
+                        StandbyFlags.read(flags, warnings),
                         AuthTokenFlag.read(flags, warnings),
                         Duration.ofSeconds(flags.get(ServerFlags.AUTH_TOKEN_TTL, warnings)),
                         flags.get(ServerFlags.BCRYPT_COST, warnings).intValue(),

@@ -16,6 +16,7 @@ import static io.jangada.server.config.FlagType.signedCount;
 import static io.jangada.server.config.FlagType.strictInterval;
 import static io.jangada.server.config.FlagType.text;
 
+import io.jangada.database.DurableDatabase;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.SnapshotPolicy;
@@ -49,6 +50,7 @@ public final class ServerFlags {
     private static final Group CLUSTER = new Group("Cluster");
     private static final Group LIMITS = new Group("Storage and limits");
     private static final Group BACKUP = new Group("Continuous backup");
+    private static final Group STANDBY = new Group("Standby");
     private static final Group HTTP = new Group("HTTP");
     private static final Group AUTH = new Group("Authentication");
     private static final Group TLS = new Group("Client TLS");
@@ -63,6 +65,7 @@ public final class ServerFlags {
                     CLUSTER,
                     LIMITS,
                     BACKUP,
+                    STANDBY,
                     HTTP,
                     AUTH,
                     TLS,
@@ -156,12 +159,12 @@ public final class ServerFlags {
             CLUSTER.flag(
                             "max-cluster-version",
                             inRange("N", ClusterVersion.INITIAL, ClusterVersion.LATEST),
-                            ClusterVersion.LATEST)
+                            DurableDatabase.ENGINE_CLUSTER_VERSION)
                     .help(
                             "Keep the cluster version from rising above this. While it is 1, the"
                                 + " members write only what Jangada 0.4.0 reads, and can go back to"
-                                + " that release. It cannot lower a version that has risen. Not in"
-                                + " etcd.");
+                                + " that release. It cannot lower a version that has risen. With"
+                                + " --follow, the default is 3. Not in etcd.");
     public static final Flag<Boolean> FORCE_NEW_CLUSTER =
             CLUSTER.flag("force-new-cluster", SWITCH, false)
                     .help(
@@ -301,6 +304,31 @@ public final class ServerFlags {
                             "File format of the backups that \"snapshot save\" receives. auto means"
                                 + " jangada below cluster version 2, and etcd from then on. Not in"
                                 + " etcd.");
+    public static final Flag<String> FOLLOW =
+            STANDBY.flag("follow", text("ENDPOINTS"))
+                    .help(
+                            "Start a new cluster as a read-only standby of the etcd or Jangada at"
+                                + " these client URLs. Give every member the same ones. Not in"
+                                + " etcd.");
+    public static final Flag<String> FOLLOW_CACERT =
+            STANDBY.flag("follow-cacert", FILE)
+                    .help(
+                            "CA certificates (PEM) that verify the source, in place of the JDK's."
+                                + " Not in etcd.");
+    public static final Flag<String> FOLLOW_CERT =
+            STANDBY.flag("follow-cert", FILE)
+                    .help("Client certificate (PEM) for the source. Not in etcd.");
+    public static final Flag<String> FOLLOW_KEY =
+            STANDBY.flag("follow-key", FILE)
+                    .help("Private key (PEM) for --follow-cert. Not in etcd.");
+    public static final Flag<String> FOLLOW_USER =
+            STANDBY.flag("follow-user", text("NAME[:PASSWORD]"))
+                    .help(
+                            "Log in to the source as this user, which needs the role root. Not in"
+                                + " etcd.");
+    public static final Flag<String> FOLLOW_PASSWORD_FILE =
+            STANDBY.flag("follow-password-file", FILE)
+                    .help("File whose first line is the password of --follow-user. Not in etcd.");
     public static final Flag<String> BACKUP_TO =
             BACKUP.flag("backup-to", text("DIR|s3://BUCKET/PREFIX"))
                     .help(

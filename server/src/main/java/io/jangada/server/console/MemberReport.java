@@ -29,6 +29,7 @@ import java.util.Map;
  * @param storage null in the report of a member that does not send it
  * @param notReady null if the member is ready, or of a release that does not send it
  * @param backup null if the member has no backup target
+ * @param standby null unless the cluster is or was a standby
  */
 public record MemberReport(
         String role,
@@ -42,7 +43,8 @@ public record MemberReport(
         List<Follower> followers,
         @Nullable Storage storage,
         @Nullable NotReady notReady,
-        @Nullable BackupReport backup) {
+        @Nullable BackupReport backup,
+        @Nullable StandbyReport standby) {
 
     /**
      * The health of the member's log and store; see {@link NodeMetrics}.
@@ -86,7 +88,8 @@ public record MemberReport(
                                 readiness.cause().toString(),
                                 readiness.reason(),
                                 ReadinessText.stageOf(readiness)),
-                backup == null ? null : BackupReport.of(backup));
+                backup == null ? null : BackupReport.of(backup),
+                StandbyReport.of(replica.standby().follower().status()));
     }
 
     /** Returns this report without what only root may see. */
@@ -103,7 +106,8 @@ public record MemberReport(
                 followers,
                 storage,
                 notReady,
-                backup == null ? null : backup.withoutTargetAndError());
+                backup == null ? null : backup.withoutTargetAndError(),
+                standby == null ? null : standby.redacted());
     }
 
     Progress toProgress() {

@@ -53,5 +53,8 @@ public final class ConfigLoader implements ExistingData {
     public void checkForeignData(Flags flags, Path directory, List<String> warnings)
             throws StartupException {
         ForeignDataCheck.checkServer(flags, directory, warnings);
+        if (flags.isSet(ServerFlags.FOLLOW)) {
+            StandbyMarker.check(directory);
+        }
     }
 }

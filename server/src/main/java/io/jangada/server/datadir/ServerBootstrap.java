@@ -360,6 +360,9 @@ public final class ServerBootstrap implements HostApplication<StartupException> 
         }
         // First, because a member/ that has its own record disowns unmarked files.
         DirectoryLayout.mark(path, storage.identity());
+        if (config.source() != null) {
+            StandbyMarker.write(path);
+        }
         CorruptAlarmFile alarm = new CorruptAlarmFile(path);
         alarm.write(alarm.read());
         directory.writeRecord(current);

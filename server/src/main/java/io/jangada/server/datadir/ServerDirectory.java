@@ -22,6 +22,9 @@ public final class ServerDirectory extends DataDirectory<StartupException> {
     /** The path of the storage engine, normally a {@link StoreLink}. */
     public static final String STORE = "store";
 
+    /** Holds a snapshot of a standby's source while it is read. */
+    public static final String SOURCE_SNAPSHOTS = "member/standby.tmp";
+
     /** A marker file that a restore leaves if the first start loads the store into the engine. */
     static final String RESTORED_FOR_ENGINE = "restored-for-engine";
 

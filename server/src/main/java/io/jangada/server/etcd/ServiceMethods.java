@@ -11,6 +11,7 @@ import io.jangada.api.jangadapb.ActivityGrpc;
 import io.jangada.api.jangadapb.AdminGrpc;
 import io.jangada.api.jangadapb.KeysGrpc;
 import io.jangada.api.jangadapb.SessionGrpc;
+import io.jangada.api.jangadapb.StandbyGrpc;
 import io.jangada.api.v3electionpb.ElectionGrpc;
 import io.jangada.api.v3lockpb.LockGrpc;
 import io.jangada.frontend.call.ServiceMethod;
@@ -105,6 +106,13 @@ public final class ServiceMethods {
 
     public static List<ServiceMethod> admin(AdminGrpc.AsyncService admin) {
         return List.of(ServiceMethod.of(AdminGrpc.getMemberReadmitMethod(), admin::memberReadmit));
+    }
+
+    public static List<ServiceMethod> standby(StandbyGrpc.AsyncService standby) {
+        return List.of(
+                ServiceMethod.of(StandbyGrpc.getStatusMethod(), standby::status),
+                ServiceMethod.of(StandbyGrpc.getVerifyMethod(), standby::verify),
+                ServiceMethod.of(StandbyGrpc.getPromoteMethod(), standby::promote));
     }
 
     public static List<ServiceMethod> session(SessionGrpc.AsyncService session) {

@@ -1,6 +1,6 @@
 package io.jangada.server.member;
 
-import io.jangada.node.ClusterVersion;
+import io.jangada.database.DurableDatabase;
 import io.jangada.node.Node;
 import io.jangada.node.Part;
 import io.jangada.node.VersionSupport;
@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Logs the cluster version, the members that keep it from rising, and its rise. It polls the node
- * for changes until the version is the highest that this release supports. Start it when the member
- * has caught up, because the version is too low while the log is replayed.
+ * for changes until the version is the one that the member expects. Start it when the member has
+ * caught up, because the version is too low while the log is replayed.
  */
 final class ClusterVersionLog implements Part {
     private static final System.Logger LOG = System.getLogger(ClusterVersionLog.class.getName());
@@ -40,7 +40,7 @@ final class ClusterVersionLog implements Part {
 
     @Override
     public long patience(long usual) {
-        return loggedVersion < ClusterVersion.LATEST
+        return loggedVersion < expected()
                 ? Math.min(usual, TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS))
                 : usual;
     }
@@ -52,7 +52,7 @@ final class ClusterVersionLog implements Part {
             logVersion(version);
             loggedVersion = version;
         }
-        List<String> holders = version < ClusterVersion.LATEST ? holders(version) : List.of();
+        List<String> holders = version < expected() ? holders(version) : List.of();
         if (!holders.isEmpty() && !holders.equals(loggedHolders)) {
             LOG.log(
                     Level.INFO,
@@ -60,6 +60,11 @@ final class ClusterVersionLog implements Part {
         }
         loggedHolders = holders;
         return false;
+    }
+
+    /** Only a standby needs more than version 2. */
+    private int expected() {
+        return Math.max(allowed, DurableDatabase.ENGINE_CLUSTER_VERSION);
     }
 
     private void logVersion(int version) {
@@ -71,7 +76,7 @@ final class ClusterVersionLog implements Part {
                     "the cluster version rose from %d to %d; no member can go back to a release that does not support version %d"
                             .formatted(loggedVersion, version, version));
         }
-        if (version > allowed) {
+        if (Math.min(version, expected()) > allowed) {
             LOG.log(
                     Level.WARNING,
                     "--max-cluster-version %d has no effect: the cluster version is already %d, and it never falls; remove the flag, or restore a backup from before the upgrade to go back"

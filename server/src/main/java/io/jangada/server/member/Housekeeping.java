@@ -16,6 +16,9 @@ import io.jangada.server.datadir.StoreScrubber;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.kubernetes.PodLifecycle;
 import io.jangada.server.schedule.BackgroundJobs;
+import io.jangada.standby.source.Source;
+
+import org.jspecify.annotations.Nullable;
 
 import java.security.SecureRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -45,6 +48,7 @@ final class Housekeeping implements AutoCloseable {
             ServerConfig config,
             MemberState state,
             Replica replica,
+            @Nullable Source source,
             Stop stop,
             Runnable onTrustChanged) {
         this.config = config;
@@ -66,7 +70,9 @@ final class Housekeeping implements AutoCloseable {
                             onTrustChanged.run();
                             readinessSlot.wake();
                         });
+        StandbyParts standby = new StandbyParts(source, state, replica, background);
         state.applied.connect(() -> {
+            standby.onApplied();
             leases.onApplied();
             publisher.onApplied();
         });

@@ -45,6 +45,8 @@ import io.jangada.server.etcd.maintenance.StopAdvisor;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ServiceLimits;
 import io.jangada.server.etcd.session.SessionService;
+import io.jangada.server.etcd.standby.StandbyLeaderCalls;
+import io.jangada.server.etcd.standby.StandbyService;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ServerStateMachine;
 import io.jangada.server.etcd.watch.WatchService;
@@ -57,8 +59,10 @@ import io.jangada.server.monitor.HeartbeatMonitor;
 import io.jangada.server.monitor.MemberMetrics;
 import io.jangada.server.monitor.MemoryMetrics;
 import io.jangada.server.monitor.PeerMetrics;
+import io.jangada.server.monitor.StandbyMetrics;
 import io.jangada.server.monitor.StoreMetrics;
 import io.jangada.server.tracing.Tracing;
+import io.jangada.standby.source.Source;
 import io.jangada.transport.GrpcTransport;
 
 import org.jspecify.annotations.Nullable;
@@ -106,12 +110,14 @@ final class MemberServices implements AutoCloseable {
             throws StartupException {
         this.state = state;
         this.replica = replica;
+        Source source = StandbyParts.openSource(config);
         audit = config.audit() == null ? null : AuditLog.open(config.audit(), state.memory);
         if (audit != null) {
             state.removed.connect(audit::abort);
         }
         GrpcTransport transport = host.transport();
-        housekeeping = new Housekeeping(config, state, replica, stop, this::followReadiness);
+        housekeeping =
+                new Housekeeping(config, state, replica, source, stop, this::followReadiness);
         leaseRenewals =
                 new LeaseRenewalBatcher(
                         replica,
@@ -129,13 +135,16 @@ final class MemberServices implements AutoCloseable {
                         replica.readiness()::current,
                         peerReports::askProgress);
         StopAdvisor stopAdvisor = new StopAdvisor(stopCheck, replica.memberView());
+        StandbyLeaderCalls standbyLeader = new StandbyLeaderCalls(replica, transport::ask);
         transport.setRequestHandler(
                 stopCheck.answerBefore(
                         peerReports.answerBefore(
                                 LineageRpc.answerBefore(
-                                        state.spool, leaseRenewals::handlePeerRequest))));
+                                        state.spool,
+                                        standbyLeader.answerBefore(
+                                                leaseRenewals::handlePeerRequest)))));
         tracing = config.tracing() == null ? null : new Tracing(config.tracing());
-        services = services(config, host, timeout, stopAdvisor);
+        services = services(config, host, timeout, stopAdvisor, standbyLeader);
         backup = ContinuousBackup.of(config, host, state, replica, () -> ready);
         DurationHistogram walWriteLatency = measureWalWrites(replica.node());
         AdmissionController admission = new AdmissionController(replica.readiness()::isOverloaded);
@@ -171,7 +180,11 @@ final class MemberServices implements AutoCloseable {
     }
 
     private Services services(
-            ServerConfig config, Host<?> host, Duration timeout, StopAdvisor stopAdvisor) {
+            ServerConfig config,
+            Host<?> host,
+            Duration timeout,
+            StopAdvisor stopAdvisor,
+            StandbyLeaderCalls standbyLeader) {
         MemoryAccount memory = state.memory;
         ServerStateMachine machine = state.machine;
         machine.writeBudgets().setFreeBytes(() -> memory.freeBytes(MemoryKind.RESPONSES));
@@ -227,6 +240,7 @@ final class MemberServices implements AutoCloseable {
                                 ServiceMethods.session(new SessionService(executor)),
                                 ServiceMethods.keys(new KeysService(executor)),
                                 ServiceMethods.activity(new ActivityService(executor, activity)),
+                                ServiceMethods.standby(new StandbyService(executor, standbyLeader)),
                                 ServiceMethods.health(health))
                         .flatMap(List::stream)
                         .toList();
@@ -267,6 +281,7 @@ final class MemberServices implements AutoCloseable {
                                                         + peers.queuedBytes())
                                 ::write,
                         new BackupMetrics(this::backupStatus)::write,
+                        new StandbyMetrics(replica.standby().follower()::status)::write,
                         services::writeLogMetrics,
                         services.callCounter()::write));
     }

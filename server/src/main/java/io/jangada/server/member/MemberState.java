@@ -27,6 +27,7 @@ import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ResultSizeLimits;
 import io.jangada.server.etcd.state.ServerCounters;
 import io.jangada.server.etcd.state.ServerStateMachine;
+import io.jangada.server.etcd.state.StandbyGate;
 import io.jangada.server.etcd.state.StoreEventLog;
 import io.jangada.server.etcd.state.TimeoutClassifier;
 import io.jangada.server.etcd.state.WriteBudgets;
@@ -38,6 +39,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 
 /** The state machine of a member and everything that it feeds. It exists before the node starts. */
 final class MemberState {
@@ -78,16 +80,26 @@ final class MemberState {
         }
     }
 
-    private record RecordingListener(ChangeRecorder recorder)
+    private record RecordingListener(ChangeRecorder recorder, BooleanSupplier isStandby)
             implements ServerStateMachine.ApplyListener {
         @Override
         public void commandApplied(long index, Bytes command, Result result) {
             recorder.commandApplied(index, command);
         }
 
+        /** A backup cannot replay these commands, so it begins anew after the promotion. */
+        @Override
+        public void sourceFollowed() {
+            recorder.storeRestored();
+        }
+
         @Override
         public void committing(long index) {
-            recorder.committing(index);
+            if (isStandby.getAsBoolean()) {
+                recorder.storeRestored();
+            } else {
+                recorder.committing(index);
+            }
         }
 
         @Override
@@ -155,11 +167,16 @@ final class MemberState {
                                 : List.of(
                                         events,
                                         new RecordingListener(
-                                                new ChangeRecorder(database, spool))));
+                                                new ChangeRecorder(database, spool),
+                                                this::isStandby)));
         machine.beforeRestoreIntoMemory(heap.legacy()::beforeRestore);
         timeline = new ClusterEventHistory(self, InstantSource.system());
         machine.setSnapshotListener(timeline);
         machine.readWatchPinFrom(watches::pinnedRevision);
+    }
+
+    private boolean isStandby() {
+        return machine.standby().isStandby();
     }
 
     private @Nullable ChangeSpool openSpool(ServerConfig config, DurableDatabase database) {
@@ -200,6 +217,9 @@ final class MemberState {
                 new TimeoutClassifier(() -> node.members().voters(), connected),
                 counters,
                 checker,
+                new StandbyGate(
+                        machine.standby(),
+                        config.source() == null ? null : config.source().toString()),
                 clusterId);
     }
 }

@@ -125,10 +125,15 @@ final class ReplicaBackupSource implements BackupSource {
         return LineageRpc.askAll(replica, host.transport());
     }
 
-    /** The first leader of a cluster moves its store to disk before it is ready. */
+    /**
+     * The first leader of a cluster moves its store to disk before it is ready. A standby uploads
+     * nothing.
+     */
     @Override
     public boolean isLeader() {
-        return hasBeenReady.getAsBoolean() && replica.self().equals(replica.leader());
+        return hasBeenReady.getAsBoolean()
+                && !replica.isStandby()
+                && replica.self().equals(replica.leader());
     }
 
     @Override

@@ -8,11 +8,11 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.jangada.client.Client;
+import io.jangada.database.DurableDatabase;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.embedded.internal.host.LogLimits;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryBudget;
-import io.jangada.node.ClusterVersion;
 import io.jangada.node.Node;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Stop;
@@ -89,8 +89,9 @@ public final class TestMember implements AutoCloseable {
         started.member.awaitReady();
         Replica replica = started.replica();
         boolean isAlone = replica.memberView().members().all().size() == 1;
-        if (replica.clusterVersion() == ClusterVersion.LATEST
-                || (isAlone && replica.maxClusterVersion() == ClusterVersion.LATEST)) {
+        if (replica.clusterVersion() == DurableDatabase.ENGINE_CLUSTER_VERSION
+                || (isAlone
+                        && replica.maxClusterVersion() == DurableDatabase.ENGINE_CLUSTER_VERSION)) {
             started.awaitLatestClusterVersion();
         }
         return started;
@@ -146,7 +147,7 @@ public final class TestMember implements AutoCloseable {
      */
     public void awaitLatestClusterVersion() {
         long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (replica().clusterVersion() < ClusterVersion.LATEST
+        while (replica().clusterVersion() < DurableDatabase.ENGINE_CLUSTER_VERSION
                 || !replica().store().isOnDisk()
                 || !hasPublishedQuota()) {
             assertThat(System.nanoTime()).as("the time to convert the store").isLessThan(end);

@@ -143,7 +143,8 @@ public final class ClusterService implements ClusterGrpc.AsyncService {
     @Override
     public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> out) {
         if (request.getLinearizable()) {
-            executor.readLinearizable(true, out, this::list);
+            CallContext call = CallContext.current();
+            executor.awaitOwnLog(out, () -> executor.startRead(call, true, out, this::list));
         } else {
             out.onNext(list());
             out.onCompleted();

@@ -83,7 +83,8 @@ public record KvService(RequestExecutor executor, CompactionProgress compactions
         if (request.getSerializable()) {
             stream.start();
         } else {
-            executor.afterRead(CallContext.current(), stream::fail, stream::start);
+            CallContext call = CallContext.current();
+            executor.afterRead(call, stream::fail, executor.withSource(call, out, stream::start));
         }
     }
 

@@ -110,6 +110,7 @@ public final class CallChecks {
         Caller caller = call.caller();
         countActivity.accept(call);
         permissions.check(caller, rules);
+        replica.standby().check(rules.name());
         if (rateLimiter.limits(caller.name())) {
             rateLimiter.serveWithinRate(call, caller.name());
         } else {

@@ -49,11 +49,14 @@ record MethodRules(
                     CLUSTER + "MemberUpdate",
                     CLUSTER + "MemberPromote",
                     "jangadapb.Admin/MemberReadmit",
+                    "jangadapb.Standby/Promote",
                     MAINTENANCE + "MoveLeader",
                     MAINTENANCE + "Downgrade");
     private static final Set<String> ROOT_MAINTENANCE =
             Set.of(
                     TOP,
+                    "jangadapb.Standby/Status",
+                    "jangadapb.Standby/Verify",
                     MAINTENANCE + "Defragment",
                     MAINTENANCE + "Hash",
                     MAINTENANCE + "HashKV",

@@ -37,6 +37,7 @@ import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.RejectedRequest;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ResultMemory;
+import io.jangada.server.etcd.state.StandbyGate;
 import io.jangada.server.etcd.state.StateCosts;
 
 import org.jspecify.annotations.Nullable;
@@ -200,6 +201,10 @@ public final class RequestExecutor {
 
     /** Like {@link #proposeStep}, for a result whose pairs may still be on disk. */
     public void proposeUnloaded(CallContext call, Command command, WriteListener listener) {
+        if (replica.isStandby()) {
+            listener.onError(replica.standby().refuseWrite());
+            return;
+        }
         Refusal invalid = Rules.check(command, limits);
         if (invalid != null) {
             listener.onError(EtcdError.of(invalid).exception());
@@ -313,6 +318,10 @@ public final class RequestExecutor {
     /** Proposes a change of users or roles. */
     public <T extends Message> void proposeAuthChange(
             CallContext call, AuthCommand command, StreamObserver<T> out, T body) {
+        if (replica.isStandby()) {
+            out.onError(replica.standby().refuseWrite());
+            return;
+        }
         Caller caller = call.caller();
         Proposal proposal = withSmallResponse(call, out, body);
         StateDemand demand = new StateDemand(Use.USERS, StateCosts.ofChange(command));
@@ -387,6 +396,35 @@ public final class RequestExecutor {
      * acknowledged before this call. A failure goes to {@code out} instead.
      */
     public void awaitLinearizable(StreamObserver<?> out, Runnable ready) {
+        awaitOwnLog(out, withSource(CallContext.current(), out, ready));
+    }
+
+    /**
+     * Returns what follows a linearizable read of keys. In a standby it first waits for the source.
+     */
+    public Runnable withSource(CallContext call, StreamObserver<?> out, Runnable ready) {
+        if (!replica.isStandby()) {
+            return ready;
+        }
+        Consumer<@Nullable String> resume =
+                failure -> {
+                    Runnable next =
+                            failure == null
+                                    ? ready
+                                    : () -> out.onError(StandbyGate.refuseRead(failure));
+                    call.execute(() -> call.runInContext(next));
+                };
+        return () -> {
+            if (replica.isStandby()) {
+                replica.standby().barrier().await(resume);
+            } else {
+                ready.run(); // The read has shown the promotion.
+            }
+        };
+    }
+
+    /** Like {@link #awaitLinearizable}, for what a standby does not take from its source. */
+    public void awaitOwnLog(StreamObserver<?> out, Runnable ready) {
         if (isLearner()) {
             out.onError(EtcdError.NOT_FOR_LEARNERS.exception());
             return;

@@ -56,6 +56,7 @@ public final class Replica implements TimerHost {
     private final TimeoutClassifier timeoutClassifier;
     private final ServerCounters counters;
     private final ConsistencyChecker checker;
+    private final StandbyGate standby;
     private final ServerReadiness readiness;
     private final ServerId self;
     private final long clusterId;
@@ -88,7 +89,9 @@ public final class Replica implements TimerHost {
             TimeoutClassifier timeoutClassifier,
             ServerCounters counters,
             ConsistencyChecker checker,
+            StandbyGate standby,
             long clusterId) {
+        this.standby = standby;
         this.checker = checker;
         this.node = node;
         this.store = store;
@@ -188,6 +191,15 @@ public final class Replica implements TimerHost {
     /** Whether the store has everything that was acknowledged before this member started. */
     public boolean hasCaughtUp() {
         return node.hasCaughtUp();
+    }
+
+    public StandbyGate standby() {
+        return standby;
+    }
+
+    @Override
+    public boolean isStandby() {
+        return standby.isActive();
     }
 
     public ServerReadiness readiness() {

@@ -19,6 +19,8 @@ import io.jangada.node.Patcher;
 import io.jangada.node.session.SessionStats;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
+import io.jangada.standby.state.StandbyCodec;
+import io.jangada.standby.state.StandbyMachine;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private static final String ATTRIBUTES_RECORD = "attributes";
 
     private final DurableDatabase database;
+    private final StandbyMachine standby;
     private final MemberAttributes attributes;
     private final AuthTokens tokens;
     private final ServerCounters counters;
@@ -52,6 +55,9 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     /** Observes what is applied, on the apply thread. It must not change replicated state. */
     public interface ApplyListener {
         default void commandApplied(long index, Bytes command, Result result) {}
+
+        /** A command of a standby has changed the store, or may have. */
+        default void sourceFollowed() {}
 
         /** The store on disk is about to commit the entries up to {@code index}. */
         default void committing(long index) {}
@@ -113,6 +119,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         this.onCheckerWork = onCheckerWork;
         this.listeners = List.copyOf(listeners);
         this.database = database;
+        this.standby = new StandbyMachine(database);
         this.active = active;
         this.budgets = budgets;
         this.attributes = attributes;
@@ -242,6 +249,10 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         return budgets.isBatchFull();
     }
 
+    public StandbyMachine standby() {
+        return standby;
+    }
+
     public WriteBudgets writeBudgets() {
         return budgets;
     }
@@ -264,6 +275,11 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
             onCheckerWork.run();
         } else if (RejectedRequest.matches(command)) {
             return RejectedRequest.decode(command);
+        } else if (StandbyCodec.matches(command) || standby.isStandby()) {
+            Result result = standby.apply(index, command, budget);
+            tokens.dropInvalidated();
+            listeners.forEach(ApplyListener::sourceFollowed);
+            return result;
         } else {
             Result result = database.apply(index, command, budget);
             tokens.dropInvalidated();

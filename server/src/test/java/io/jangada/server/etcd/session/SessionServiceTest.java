@@ -477,6 +477,7 @@ final class SessionServiceTest {
                         "etcdserverpb.Cluster/MemberUpdate",
                         "etcdserverpb.Cluster/MemberPromote",
                         "jangadapb.Admin/MemberReadmit",
+                        "jangadapb.Standby/Promote",
                         "etcdserverpb.Maintenance/MoveLeader",
                         "etcdserverpb.Maintenance/Downgrade",
                         "v3lockpb.Lock/Lock",

@@ -1,0 +1,136 @@
+package io.jangada.server.config;
+
+import io.jangada.standby.etcd.EtcdSource;
+import io.jangada.standby.etcd.SourceSettings;
+import io.jangada.standby.state.StandbyMachine;
+import io.jangada.transport.internal.text.ExceptionMessages;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Reads {@code --follow} and the flags that belong to it. */
+final class StandbyFlags {
+    private static final int PASSWORD_BYTES_MAX = 4096;
+
+    private static final List<Flag<String>> OPTIONS =
+            List.of(
+                    ServerFlags.FOLLOW_CACERT,
+                    ServerFlags.FOLLOW_CERT,
+                    ServerFlags.FOLLOW_KEY,
+                    ServerFlags.FOLLOW_USER,
+                    ServerFlags.FOLLOW_PASSWORD_FILE);
+
+    private StandbyFlags() {}
+
+    /** Returns null if the member follows nothing. */
+    static @Nullable SourceSettings read(Flags flags, List<String> warnings)
+            throws StartupException {
+        if (!flags.isSet(ServerFlags.FOLLOW)) {
+            OPTIONS.stream()
+                    .filter(flags::isSet)
+                    .forEach(flag -> warnings.add(flag + " has no effect without --follow"));
+            return null;
+        }
+        Path authorities = file(flags, ServerFlags.FOLLOW_CACERT);
+        Path certificate = file(flags, ServerFlags.FOLLOW_CERT);
+        Path key = file(flags, ServerFlags.FOLLOW_KEY);
+        if ((certificate == null) != (key == null)) {
+            throw new StartupException("--follow-cert and --follow-key must be given together");
+        }
+        if (key != null) {
+            FilePermissionCheck.check(key, "600", flags.get(ServerFlags.SECURE), warnings);
+        }
+        String[] login = flags.text(ServerFlags.FOLLOW_USER).split(":", 2);
+        SourceSettings settings =
+                new SourceSettings(
+                        endpoints(flags, authorities != null || certificate != null),
+                        authorities,
+                        certificate,
+                        key,
+                        login[0],
+                        password(flags, login, warnings));
+        try {
+            if (authorities != null || certificate != null) {
+                EtcdSource.checkFiles(settings);
+            }
+        } catch (IOException unusable) {
+            throw new StartupException("--follow: " + ExceptionMessages.describe(unusable));
+        }
+        return settings;
+    }
+
+    /** Only a standby needs version 3, so any other cluster can still go back to 0.5.0 or 0.6.0. */
+    static int maxClusterVersion(Flags flags, List<String> warnings) throws StartupException {
+        int given = flags.get(ServerFlags.MAX_CLUSTER_VERSION, warnings).intValue();
+        if (!flags.isSet(ServerFlags.FOLLOW) || given >= StandbyMachine.CLUSTER_VERSION) {
+            return given;
+        }
+        if (flags.isSet(ServerFlags.MAX_CLUSTER_VERSION)) {
+            throw new StartupException(
+                    "--follow needs cluster version 3, but --max-cluster-version is "
+                            + given
+                            + "; remove that flag");
+        }
+        return StandbyMachine.CLUSTER_VERSION;
+    }
+
+    private static @Nullable Path file(Flags flags, Flag<String> flag) throws StartupException {
+        return flags.isSet(flag) ? ServerConfig.path(flag.name(), flags.text(flag)) : null;
+    }
+
+    private static List<SourceSettings.Endpoint> endpoints(Flags flags, boolean hasTlsFiles)
+            throws StartupException {
+        List<String> texts = flags.list(ServerFlags.FOLLOW);
+        if (texts.isEmpty() || texts.size() > SourceSettings.ENDPOINTS_MAX) {
+            throw new StartupException(
+                    "--follow must list from 1 to %d endpoints, had %d"
+                            .formatted(SourceSettings.ENDPOINTS_MAX, texts.size()));
+        }
+        List<SourceSettings.Endpoint> endpoints;
+        try {
+            endpoints =
+                    texts.stream()
+                            .map(text -> SourceSettings.Endpoint.parse(text, hasTlsFiles))
+                            .toList();
+        } catch (IllegalArgumentException malformed) {
+            throw new StartupException("--follow: " + malformed.getMessage());
+        }
+        if (flags.get(ServerFlags.SECURE)
+                && !endpoints.stream().allMatch(SourceSettings.Endpoint::isTls)) {
+            throw new StartupException("--secure: every endpoint of --follow must use https");
+        }
+        return endpoints;
+    }
+
+    private static String password(Flags flags, String[] login, List<String> warnings)
+            throws StartupException {
+        Path file = file(flags, ServerFlags.FOLLOW_PASSWORD_FILE);
+        int passwords = (login.length - 1) + (file == null ? 0 : 1);
+        if (passwords != (login[0].isEmpty() ? 0 : 1)) {
+            throw new StartupException(
+                    "give either --follow-user NAME:PASSWORD, or --follow-user NAME with"
+                        + " --follow-password-file");
+        }
+        if (file == null) {
+            return login[login.length - 1];
+        }
+        FilePermissionCheck.check(file, "600", flags.get(ServerFlags.SECURE), warnings);
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] start = in.readNBytes(PASSWORD_BYTES_MAX);
+            return new String(start, StandardCharsets.UTF_8)
+                    .replaceFirst("^\uFEFF", "")
+                    .lines()
+                    .findFirst()
+                    .orElse("");
+        } catch (IOException unreadable) {
+            throw new StartupException(
+                    "--follow-password-file " + file + " cannot be read", unreadable);
+        }
+    }
+}

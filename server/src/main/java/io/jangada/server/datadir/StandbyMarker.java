@@ -1,0 +1,35 @@
+package io.jangada.server.datadir;
+
+import io.jangada.embedded.internal.host.DataDirectory;
+import io.jangada.node.storage.DurableText;
+import io.jangada.server.config.StartupException;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * The file that marks a directory as created with {@code --follow}. It lets a start refuse any
+ * other member's directory without opening it.
+ */
+final class StandbyMarker {
+    private static final String FILE = "member/standby";
+
+    private StandbyMarker() {}
+
+    static void check(Path directory) throws StartupException {
+        if (ServerDirectory.hasMember(directory) && Files.notExists(directory.resolve(FILE))) {
+            throw new StartupException(
+                    "--follow starts a new cluster, but data directory %s holds a member that was created without it, and is left as it is; choose an empty directory, or remove --follow"
+                            .formatted(directory));
+        }
+    }
+
+    static void write(Path directory) throws IOException {
+        Path file = directory.resolve(FILE);
+        if (Files.notExists(file)) {
+            Files.createFile(file);
+            DurableText.force(directory.resolve(DataDirectory.MEMBER));
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.jangada.server.etcd.standby;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+
+import io.jangada.api.jangadapb.StandbyStatusResponse;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
+import io.jangada.server.etcd.lease.LeaseRenewalBatcher.PeerRpc;
+import io.jangada.server.etcd.state.Replica;
+import io.jangada.standby.follow.StandbyStatus;
+import io.jangada.standby.source.StandbyException;
+import io.jangada.standby.state.StandbyMachine;
+import io.jangada.transport.Answerer;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Takes a request for the status or a promotion to the leader, which alone follows the source.
+ *
+ * <p>A request is two letters, and so shorter than a lease query. A response is one byte, followed
+ * by the status or by the text of a failure.
+ */
+public record StandbyLeaderCalls(Replica replica, PeerRpc peers) {
+    private static final Bytes STATUS = Bytes.utf8("SS");
+    private static final Bytes PROMOTE = Bytes.utf8("SP");
+    private static final Bytes FORCE = Bytes.utf8("SF");
+
+    private static final byte OK = 0;
+    private static final byte REFUSED = 1;
+    private static final byte FAILED = 2;
+
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration PROMOTION_TIMEOUT = Duration.ofMinutes(30);
+
+    /** Falls back on what this member knows. */
+    CompletableFuture<StandbyStatusResponse> status() {
+        return askLeader(STATUS, STATUS_TIMEOUT).exceptionally(_ -> ownStatus());
+    }
+
+    CompletableFuture<StandbyStatusResponse> promote(boolean force) {
+        return askLeader(force ? FORCE : PROMOTE, PROMOTION_TIMEOUT);
+    }
+
+    private CompletableFuture<StandbyStatusResponse> askLeader(Bytes request, Duration timeout) {
+        ServerId leader = replica.leader();
+        if (leader == null
+                || leader.equals(replica.self())
+                || !replica.isStandby()
+                || replica.clusterVersion() < StandbyMachine.CLUSTER_VERSION) {
+            return serve(request);
+        }
+        CompletableFuture<@Nullable Bytes> response = new CompletableFuture<>();
+        peers.call(leader, request, timeout, response::complete);
+        return response.thenApply(StandbyLeaderCalls::decode);
+    }
+
+    private CompletableFuture<StandbyStatusResponse> serve(Bytes request) {
+        return request.equals(STATUS)
+                ? CompletableFuture.completedFuture(ownStatus())
+                : replica.standby()
+                        .follower()
+                        .promote(request.equals(FORCE))
+                        .thenApply(_ -> ownStatus());
+    }
+
+    private StandbyStatusResponse ownStatus() {
+        StandbyStatus status = replica.standby().follower().status();
+        StandbyStatusResponse.Builder response =
+                StandbyStatusResponse.newBuilder().setState(status.state().word());
+        if (status.state() != StandbyStatus.State.NONE) {
+            response.setSource(status.source())
+                    .setRevision(status.revision())
+                    .setSourceRevision(status.sourceRevision())
+                    .setSyncedMillis(status.syncedMillis())
+                    .setLagMillis(status.lagMillis())
+                    .setProblem(status.problem())
+                    .setCopiedBytes(status.copiedBytes())
+                    .setBumpedRevision(status.bumpedRevision());
+        }
+        return response.build();
+    }
+
+    /** Returns a handler that responds to these requests, and passes on all others. */
+    public Answerer answerBefore(Answerer others) {
+        return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
+            if (request.equals(STATUS) || request.equals(PROMOTE) || request.equals(FORCE)) {
+                CompletableFuture<?> _ =
+                        serve(request)
+                                .thenApply(status -> encode(OK, status.toByteArray()))
+                                .exceptionally(thrown -> encode(StandbyException.of(thrown)))
+                                .thenAccept(callback);
+            } else {
+                others.answer(from, request, callback);
+            }
+        };
+    }
+
+    private static Bytes encode(StandbyException failure) {
+        return encode(
+                failure.kind() == StandbyException.Kind.REFUSED ? REFUSED : FAILED,
+                failure.reason().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static Bytes encode(byte outcome, byte[] body) {
+        return Bytes.owned(ByteBuffer.allocate(1 + body.length).put(outcome).put(body).array());
+    }
+
+    private static StandbyStatusResponse decode(@Nullable Bytes response) {
+        if (response == null || response.isEmpty()) {
+            throw StandbyException.failed("the standby's leader has not responded");
+        }
+        Bytes body = response.slice(1, response.size());
+        if (response.at(0) != OK) {
+            throw response.at(0) == REFUSED
+                    ? StandbyException.refused(body.text())
+                    : StandbyException.failed(body.text());
+        }
+        try {
+            return StandbyStatusResponse.parseFrom(body.buffer());
+        } catch (InvalidProtocolBufferException malformed) {
+            throw StandbyException.failed(
+                    "the leader's response is malformed: " + malformed.getMessage());
+        }
+    }
+}

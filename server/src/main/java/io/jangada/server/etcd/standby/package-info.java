@@ -1,0 +1,5 @@
+/** The calls that operate a standby. */
+@NullMarked
+package io.jangada.server.etcd.standby;
+
+import org.jspecify.annotations.NullMarked;
