@@ -6,8 +6,8 @@ import io.jangada.simtools.storage.RowTally;
 import java.util.function.Consumer;
 
 /**
- * {@code sim --backup}, {@code --release} and {@code --hosts}: runs seeds up to the first that
- * fails.
+ * {@code sim --backup}, {@code --release}, {@code --hosts} and {@code --standby}: runs seeds up to
+ * the first that fails.
  */
 final class BackupSeeds {
     private BackupSeeds() {}
@@ -21,7 +21,7 @@ final class BackupSeeds {
             boolean trace)
             throws InterruptedException {
         RowTally total = new RowTally();
-        Consumer<String> lines = trace ? Main::print : line -> {};
+        Consumer<String> lines = trace ? Main::print : BackupRun.NO_TRACE;
         try (var workers =
                 new ParallelTasks<>(
                         seed -> BackupRun.play(simulation, seed, lines),

@@ -25,6 +25,7 @@ import io.jangada.simtools.backup.BackupRun;
 import io.jangada.simtools.backup.BackupSimulation;
 import io.jangada.simtools.hosts.HostSimulation;
 import io.jangada.simtools.kubernetes.ReleaseSimulation;
+import io.jangada.simtools.standby.StandbySimulation;
 
 import org.jspecify.annotations.Nullable;
 
@@ -172,6 +173,11 @@ final class SimCommand implements Callable<Integer> {
                             + " instead.")
     boolean hosts;
 
+    @Option(
+            names = "--standby",
+            description = "Simulate a standby cluster, its source and its promotion instead.")
+    boolean standby;
+
     @Spec @Nullable CommandSpec spec;
 
     @Option(
@@ -265,6 +271,9 @@ final class SimCommand implements Callable<Integer> {
         }
         if (hosts) {
             return runOperator("--hosts", HostSimulation::play);
+        }
+        if (standby) {
+            return runOperator("--standby", StandbySimulation::play);
         }
         boolean mutating = mutants || !mutantIds.isEmpty();
         boolean whole =

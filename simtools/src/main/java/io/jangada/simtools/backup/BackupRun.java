@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 
 /** What a simulation with a backup gets for one seed. */
 public record BackupRun(long seed, Path scratchFile, RowTally tally, Consumer<String> trace) {
+    /** The trace of a run that prints nothing, and so need not build its lines. */
+    public static final Consumer<String> NO_TRACE = line -> {};
+
     /** Throws a {@link BackupViolation} if a check fails. */
     public interface Simulation {
         void play(BackupRun run) throws IOException;
@@ -42,7 +45,7 @@ public record BackupRun(long seed, Path scratchFile, RowTally tally, Consumer<St
 
     public static @Nullable String findViolation(Simulation simulation, long firstSeed, int seeds) {
         for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
-            List<String> violations = play(simulation, seed, line -> {}).violations();
+            List<String> violations = play(simulation, seed, NO_TRACE).violations();
             if (!violations.isEmpty()) {
                 return violations.getFirst();
             }

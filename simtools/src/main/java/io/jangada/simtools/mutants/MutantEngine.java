@@ -16,6 +16,8 @@ public enum MutantEngine {
     /** Seeds of real hosts, whose operator creates, moves and deletes groups. */
     HOSTS(io.jangada.simtools.hosts.HostSimulation.class.getName()),
 
+    /** Seeds of a standby cluster and its source. */
+    STANDBY(io.jangada.simtools.standby.StandbySimulation.class.getName()),
     /** The model checker within given bounds. */
     EXPLORE(io.jangada.simtools.explore.ModelCheckerEntryPoint.class.getName()),
     /** The exhaustive checks of the write-ahead log. */

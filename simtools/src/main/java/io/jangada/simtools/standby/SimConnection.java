@@ -1,0 +1,225 @@
+package io.jangada.simtools.standby;
+
+import io.jangada.client.Watch;
+import io.jangada.kv.KeyValue;
+import io.jangada.kv.Span;
+import io.jangada.kv.auth.AuthStore;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Snapshot;
+import io.jangada.sim.chance.Choice;
+import io.jangada.standby.source.SourceConnection;
+import io.jangada.standby.source.StandbyException;
+import io.jangada.standby.source.StandbyException.Kind;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** A connection to one process of a {@link SimSource}, with etcd's peculiarities. */
+final class SimConnection implements SourceConnection {
+    private final SimSource source;
+    private final SourceStore data;
+    private final Choice choice;
+    private final long process;
+    private boolean isBroken;
+
+    SimConnection(SimSource source) {
+        this.source = source;
+        data = source.current();
+        choice = source.choice;
+        process = source.process;
+        isBroken = source.cluster.now() < source.downUntilNanos;
+    }
+
+    private <T> CompletableFuture<T> call(Supplier<T> handler) {
+        CompletableFuture<T> response = new CompletableFuture<>();
+        source.cluster.after(source.delayNanos(), () -> respond(response, handler));
+        return response;
+    }
+
+    private <T> void respond(CompletableFuture<T> response, Supplier<T> handler) {
+        try {
+            isBroken |= source.fails();
+            if (isEnded()) {
+                throw StandbyException.failed("the connection is broken");
+            }
+            T result = handler.get();
+            source.cluster.after(source.delayNanos(), () -> response.complete(result));
+        } catch (StandbyException failure) {
+            response.completeExceptionally(failure);
+        }
+    }
+
+    private boolean isEnded() {
+        return isBroken || process != source.process;
+    }
+
+    @Override
+    public CompletableFuture<Position> position() {
+        return call(() -> new Position(data.clusterId, data.store.revision()));
+    }
+
+    @Override
+    public CompletableFuture<LogEnd> logEnd() {
+        return call(() -> new LogEnd(data.term, data.index));
+    }
+
+    @Override
+    public CompletableFuture<Long> count(Span span, long revision) {
+        return call(() -> range(span, revision).count());
+    }
+
+    @Override
+    public CompletableFuture<List<KeyValue>> read(Span span, long revision, int limit) {
+        return call(() -> range(span, revision).limit(limit).toList());
+    }
+
+    private Stream<KeyValue> range(Span span, long revision) {
+        requireKept(revision);
+        if (revision > data.store.revision()) {
+            throw StandbyException.failed("revision " + revision + " is in the future");
+        }
+        return data.keysAt(revision).stream().filter(kv -> span.contains(kv.key()));
+    }
+
+    private void requireKept(long revision) {
+        if (revision < data.store.compactRevision()) {
+            throw new StandbyException(Kind.COMPACTED, "revision " + revision + " is compacted");
+        }
+    }
+
+    @Override
+    public CompletableFuture<Long> compactRevisionAbove(long compacted) {
+        return call(data.store::compactRevision);
+    }
+
+    @Override
+    public Watch watch(long fromRevision, boolean inFragments) {
+        return new SimWatch(fromRevision, inFragments);
+    }
+
+    @Override
+    public CompletableFuture<List<Long>> leases() {
+        return call(() -> List.copyOf(data.metadata.getLast().leaseTtls().keySet()));
+    }
+
+    @Override
+    public CompletableFuture<Long> leaseTtl(long id) {
+        return call(() -> data.metadata.getLast().leaseTtls().getOrDefault(id, 0L));
+    }
+
+    /** etcd 3.4 has no auth revision to ask for, so only the names tell of a change. */
+    @Override
+    public CompletableFuture<AuthVersion> authVersion(boolean wasEnabled) {
+        return call(() -> {
+            AuthStore.State auth = data.auth.state();
+            return source.hasExactAuthVersion
+                    ? new AuthVersion(Long.toString(auth.revision()), true)
+                    : new AuthVersion(
+                            auth.users().keySet() + " " + auth.permissions().keySet(), false);
+        });
+    }
+
+    @Override
+    public CompletableFuture<AuthStore.State> readAuth() {
+        return call(data.auth::state);
+    }
+
+    @Override
+    public CompletableFuture<Snapshot> snapshot() {
+        return call(() -> new SimSnapshot(data.snapshot(source.dropsDeletes)));
+    }
+
+    @Override
+    public void close() {
+        isBroken = true;
+    }
+
+    private final class SimSnapshot implements Snapshot {
+        private Bytes unread;
+
+        SimSnapshot(Bytes contents) {
+            unread = contents;
+        }
+
+        @Override
+        public CompletableFuture<Bytes> next() {
+            return call(() -> {
+                int size = (int) Math.min(unread.size(), choice.spread(64, 16 << 10));
+                Bytes piece = unread.slice(0, size);
+                unread = unread.slice(size, unread.size());
+                return piece;
+            });
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private final class SimWatch implements Watch {
+        private final boolean inFragments;
+        private final List<KeyValue> unsent = new ArrayList<>();
+        private long nextRevision;
+
+        SimWatch(long fromRevision, boolean inFragments) {
+            this.nextRevision = fromRevision;
+            this.inFragments = inFragments;
+        }
+
+        @Override
+        public CompletableFuture<Events> next() {
+            CompletableFuture<Events> response = new CompletableFuture<>();
+            if (source.fails() && choice.happens(0.3)) {
+                source.cluster.count("silent watch");
+            } else {
+                source.cluster.after(source.delayNanos(), () -> poll(response));
+            }
+            return response;
+        }
+
+        private void poll(CompletableFuture<Events> response) {
+            if (unsent.isEmpty()) {
+                collect();
+            }
+            if (unsent.isEmpty() && !isEnded() && nextRevision > data.store.revision()) {
+                source.afterNextChange(() -> poll(response));
+            } else {
+                respond(response, this::take);
+            }
+        }
+
+        private void collect() {
+            long wanted = choice.spread(1, 100);
+            while (nextRevision >= data.store.compactRevision()
+                    && nextRevision <= data.store.revision()
+                    && unsent.size() < wanted) {
+                unsent.addAll(data.eventsAt(nextRevision++));
+                if (source.dropsDeletes && unsent.removeIf(data::isCompactedDelete)) {
+                    source.cluster.count("deletes dropped from a watch");
+                }
+            }
+        }
+
+        private Events take() {
+            if (unsent.isEmpty()) {
+                requireKept(nextRevision);
+            }
+            if (!inFragments && unsent.size() > source.responseEventsMax) {
+                source.cluster.count("response too large");
+                throw new StandbyException(Kind.UNWATCHABLE, "the response is too large");
+            }
+            int size =
+                    inFragments
+                            ? Math.min(unsent.size(), (int) choice.spread(1, 20))
+                            : unsent.size();
+            List<KeyValue> events = List.copyOf(unsent.subList(0, size));
+            unsent.subList(0, size).clear();
+            if (!unsent.isEmpty()) {
+                source.cluster.count("fragment of a response");
+            }
+            return new Events(events.iterator(), !unsent.isEmpty());
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.jangada.simtools.standby;
+
+import io.jangada.kv.Compact;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.world.Cluster;
+import io.jangada.standby.source.Source;
+import io.jangada.standby.source.SourceConnection;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The source behind the standby's endpoints: its clients, its outages, and at most one accident.
+ */
+final class SimSource implements Source {
+    /** What may replace the original source. */
+    enum Accident {
+        WIPE,
+        RESTORE,
+        RESTORE_WITH_BUMP,
+        OTHER_CLUSTER,
+        TWIN,
+        COMPACTED_TWIN
+    }
+
+    private static final long OLD_LOG_INDEX = 1_000_000;
+
+    final Cluster<?> cluster;
+    final Choice choice;
+    final SourceStore original = new SourceStore(1, 5, OLD_LOG_INDEX);
+    final boolean dropsDeletes;
+    final boolean hasExactAuthVersion;
+
+    /** The most events that a response may have. */
+    final long responseEventsMax;
+
+    private final long pauseNanos;
+    private final double compactions;
+    private final double failures;
+    private final List<Runnable> waitingWatches = new ArrayList<>();
+    private SourceWriter writer;
+
+    /** Rises with each restart of the source, which breaks all connections. */
+    long process;
+
+    long downUntilNanos;
+    long quietUntilNanos;
+    private boolean isHealed;
+
+    SimSource(Cluster<?> cluster) {
+        this.cluster = cluster;
+        choice = cluster.choice("source", 0);
+        dropsDeletes = choice.happens(0.7);
+        hasExactAuthVersion = choice.happens(0.5);
+        responseEventsMax = choice.happens(0.5) ? choice.between(10, 60) : Long.MAX_VALUE;
+        pauseNanos = choice.spread(100_000_000, 1_500_000_000);
+        compactions = choice.logUniform(0.005, 0.3);
+        failures = choice.logUniform(0.0005, 0.02);
+        writer = new SourceWriter(original, choice, "");
+        writer.writePermanentKey();
+        for (long left = choice.spread(1, 60); left > 0; left--) {
+            writer.write();
+        }
+        act();
+    }
+
+    @Override
+    public String name() {
+        return "source:2379";
+    }
+
+    @Override
+    public SourceConnection connect() {
+        return new SimConnection(this);
+    }
+
+    SourceStore current() {
+        return writer.source();
+    }
+
+    boolean isReplaced() {
+        return !current().equals(original);
+    }
+
+    /** Draws whether a call meets a fault. */
+    boolean fails() {
+        return !isHealed && choice.happens(failures);
+    }
+
+    long delayNanos() {
+        return choice.spread(100_000, fails() ? 2_000_000_000 : 20_000_000);
+    }
+
+    void afterNextChange(Runnable watch) {
+        waitingWatches.add(watch);
+    }
+
+    private void act() {
+        if (isHealed) {
+            return;
+        }
+        if (choice.happens(failures)) {
+            cluster.count("outage of the source");
+            downUntilNanos = cluster.now() + choice.spread(10_000_000, 8_000_000_000L);
+            current().term++;
+            restart();
+        }
+        if (cluster.now() >= quietUntilNanos && choice.happens(compactions / 2)) {
+            // A watch that has everything else then meets the deletes of the compact revision.
+            current().apply(writer.transaction());
+            current().apply(new Compact(current().store.revision()));
+            wakeWatches();
+        } else if (cluster.now() >= quietUntilNanos) {
+            for (long left = choice.spread(1, 4); left > 0; left--) {
+                writer.write();
+                if (choice.happens(compactions)) {
+                    writer.compact();
+                }
+            }
+            wakeWatches();
+        }
+        cluster.after(choice.between(0, 2 * pauseNanos), this::act);
+    }
+
+    private void restart() {
+        process++;
+        wakeWatches();
+    }
+
+    private void wakeWatches() {
+        List<Runnable> woken = List.copyOf(waitingWatches);
+        waitingWatches.clear();
+        woken.forEach(watch -> cluster.after(delayNanos(), watch));
+    }
+
+    /** Ends the faults, and the writes with a change that no watch carries. */
+    void heal() {
+        isHealed = true;
+        downUntilNanos = 0;
+        writer.changePassword();
+    }
+
+    void suffer(Accident accident) {
+        cluster.count("accident: " + accident.name().toLowerCase(Locale.ROOT).replace('_', ' '));
+        boolean isTwin = accident == Accident.TWIN || accident == Accident.COMPACTED_TWIN;
+        SourceStore next =
+                new SourceStore(
+                        accident == Accident.OTHER_CLUSTER ? 2 : 1,
+                        original.term + 1,
+                        isTwin ? 2 * OLD_LOG_INDEX : 0);
+        if (accident == Accident.RESTORE || accident == Accident.RESTORE_WITH_BUMP) {
+            int lost = (int) choice.spread(1, original.commands.size() + 1L);
+            original.commands.subList(0, original.commands.size() - lost).forEach(next::apply);
+        }
+        writer = new SourceWriter(next, choice, "other/");
+        writer.writePermanentKey();
+        boolean compacts =
+                accident == Accident.RESTORE_WITH_BUMP || accident == Accident.COMPACTED_TWIN;
+        if (compacts || choice.happens(0.7)) {
+            while (next.store.revision() <= original.store.revision() + 1) {
+                writer.write();
+            }
+        }
+        if (compacts) {
+            next.apply(new Compact(next.store.revision()));
+        }
+        restart();
+    }
+}

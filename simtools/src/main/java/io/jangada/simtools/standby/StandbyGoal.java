@@ -1,0 +1,101 @@
+package io.jangada.simtools.standby;
+
+import io.jangada.raft.ServerId;
+import io.jangada.sim.world.HealingGoal;
+import io.jangada.simtools.standby.SourceStore.Metadata;
+import io.jangada.standby.follow.StandbyStatus;
+import io.jangada.standby.state.StandbyState.Phase;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * SB7: once the faults end, the standby catches up or says that it has stopped, and is promoted.
+ */
+final class StandbyGoal implements HealingGoal {
+    /** Covers the longest pause after a failed copy, and a silent watch. */
+    private static final long ALLOWANCE_NANOS = Duration.ofMinutes(3).toNanos();
+
+    private static final long RETRY_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private final StandbyLoad load;
+    private final boolean forces;
+    private boolean isSettled;
+    private long nextAttemptNanos;
+
+    StandbyGoal(StandbyLoad load) {
+        this.load = load;
+        forces = load.choice.happens(0.15);
+    }
+
+    @Override
+    public String invariant() {
+        return "SB7";
+    }
+
+    @Override
+    public long allowanceNanos() {
+        return ALLOWANCE_NANOS;
+    }
+
+    @Override
+    public @Nullable String missing(List<ServerId> participants) {
+        List<StandbyProcess> members =
+                participants.stream().map(load.processes::get).filter(Objects::nonNull).toList();
+        if (members.size() < participants.size()) {
+            return "all members run";
+        }
+        boolean isReplaced = load.source().isReplaced();
+        if (!load.oracle().isPromoted) {
+            isSettled |=
+                    isReplaced
+                            ? members.stream().anyMatch(StandbyGoal::saysStopped)
+                            : members.stream().allMatch(this::hasCaughtUp);
+            if (isSettled && isAttemptDue()) {
+                load.promote(isReplaced || forces);
+            }
+            String awaited =
+                    isSettled
+                            ? "is promoted"
+                            : isReplaced ? "says that it has stopped" : "has caught up";
+            return "the standby %s: %s"
+                    .formatted(
+                            awaited,
+                            members.stream().map(member -> member.follower().status()).toList());
+        }
+        if (!load.hasWritten) {
+            load.write();
+            return "the promoted cluster takes a put";
+        }
+        if (members.stream().anyMatch(member -> member.machine.state().phase() != Phase.PROMOTED)) {
+            return "all members are promoted";
+        }
+        return members.stream().anyMatch(member -> load.oracle().hasPieces(member.records()))
+                ? "no piece of a transfer is left"
+                : null;
+    }
+
+    private boolean isAttemptDue() {
+        boolean isDue = load.nowNanos() >= nextAttemptNanos;
+        nextAttemptNanos = isDue ? load.nowNanos() + RETRY_NANOS : nextAttemptNanos;
+        return isDue;
+    }
+
+    private static boolean saysStopped(StandbyProcess member) {
+        return member.follower().status().state() == StandbyStatus.State.STOPPED;
+    }
+
+    private boolean hasCaughtUp(StandbyProcess member) {
+        SourceStore source = load.source().original;
+        Metadata wanted = source.metadata.getLast();
+        Metadata held = Metadata.of(member.machine.store(), member.machine.auth());
+        return held.revision() == wanted.revision()
+                && held.leaseTtls().equals(wanted.leaseTtls())
+                && Math.max(1, member.machine.store().compactRevision())
+                        == Math.max(1, source.store.compactRevision())
+                && (!load.source().hasExactAuthVersion || held.auth().equals(wanted.auth()));
+    }
+}

@@ -1,0 +1,245 @@
+package io.jangada.simtools.standby;
+
+import io.jangada.database.Commands;
+import io.jangada.kv.Key;
+import io.jangada.kv.Put;
+import io.jangada.kv.Refusal;
+import io.jangada.kv.Result;
+import io.jangada.kv.Value;
+import io.jangada.node.Outcome;
+import io.jangada.node.StateMachine;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.chance.KeyedRandom;
+import io.jangada.sim.load.EngineStorage;
+import io.jangada.sim.world.Answer;
+import io.jangada.sim.world.Cluster;
+import io.jangada.sim.world.MachineStorage;
+import io.jangada.sim.world.Workload;
+import io.jangada.standby.source.Source;
+import io.jangada.standby.source.SourceConnection;
+import io.jangada.standby.source.StandbyException;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The clients and the operator of a standby. One object serves one run. */
+final class StandbyLoad implements Workload<Result>, Source {
+    private static final long SECOND_NANOS = 1_000_000_000;
+
+    /** The running processes. */
+    final Map<ServerId, StandbyProcess> processes = new TreeMap<>();
+
+    final Choice choice;
+    final int pieceBytes;
+    private final long faultPhaseNanos;
+    private final Set<Long> countedIndexes = new HashSet<>();
+    private @Nullable Cluster<Result> cluster;
+    private @Nullable SimSource source;
+    private @Nullable StandbyOracle oracle;
+    private long acknowledged;
+    private boolean isStopped;
+    boolean hasForced;
+    boolean hasWritten;
+
+    StandbyLoad(long seed, long faultPhaseNanos) {
+        this.faultPhaseNanos = faultPhaseNanos;
+        choice = KeyedRandom.of(seed, "standby", 0);
+        pieceBytes = (int) choice.spread(64, 8 << 10);
+    }
+
+    private Cluster<Result> cluster() {
+        return Objects.requireNonNull(cluster);
+    }
+
+    SimSource source() {
+        return Objects.requireNonNull(source);
+    }
+
+    StandbyOracle oracle() {
+        return Objects.requireNonNull(oracle);
+    }
+
+    boolean isStarted() {
+        return oracle != null;
+    }
+
+    @Override
+    public SourceConnection connect() {
+        return source().connect();
+    }
+
+    @Override
+    public String name() {
+        return source().name();
+    }
+
+    MachineStorage<Result> storage(MachineStorage.Host host) {
+        return new StandbyStorage(
+                new EngineStorage(host, database -> new StandbyProcess(this, database)));
+    }
+
+    @Override
+    public void start(Cluster<Result> started) {
+        cluster = started;
+        source = new SimSource(started);
+        oracle = new StandbyOracle(started, source);
+        runClient();
+        if (choice.happens(0.4)) {
+            started.after(choice.between(0, faultPhaseNanos), this::replaceSource);
+        }
+        for (int left = choice.below(3); left > 0; left--) {
+            started.after(choice.between(faultPhaseNanos / 2, faultPhaseNanos), this::tryPromotion);
+        }
+    }
+
+    private void replaceSource() {
+        if (isStopped || oracle().isPromoted) {
+            return;
+        }
+        if (oracle().hasCopy) {
+            SimSource.Accident[] accidents = SimSource.Accident.values();
+            source().suffer(accidents[choice.below(accidents.length)]);
+        } else {
+            cluster().after(SECOND_NANOS, this::replaceSource);
+        }
+    }
+
+    /** The operator may or may not have stopped the source's writers. */
+    private void tryPromotion() {
+        if (!isStopped) {
+            if (choice.happens(0.6)) {
+                source().quietUntilNanos = cluster().now() + choice.between(0, 8 * SECOND_NANOS);
+            }
+            promote(choice.happens(0.15));
+        }
+    }
+
+    /** Asks each member that takes itself for the leader. */
+    void promote(boolean force) {
+        for (StandbyProcess process : processes.values()) {
+            if (process.leaderTerm() != 0) {
+                hasForced |= force;
+                Runnable onRefused = force ? () -> {} : oracle().onPromotionPlanned();
+                var unused =
+                        process.follower()
+                                .promote(force)
+                                .whenComplete((done, thrown) -> {
+                                    if (thrown != null
+                                            && StandbyException.of(thrown).kind()
+                                                    == StandbyException.Kind.REFUSED) {
+                                        cluster().count("refused promotion");
+                                        onRefused.run();
+                                    }
+                                });
+            }
+        }
+    }
+
+    private void runClient() {
+        if (isStopped) {
+            return;
+        }
+        if (oracle().isClaimed) {
+            write();
+        }
+        if (oracle().hasCopy && !processes.isEmpty()) {
+            read(List.copyOf(processes.values()).get(choice.below(processes.size())));
+        }
+        cluster().after(choice.between(0, SECOND_NANOS), this::runClient);
+    }
+
+    /** Until the promotion, the members must refuse this put. */
+    void write() {
+        Bytes put = Commands.encode(Put.of(Key.of("own"), Value.of("value")), Long.MAX_VALUE);
+        cluster()
+                .propose(
+                        choice.below(cluster().members()),
+                        put,
+                        answer -> {
+                            if (answer instanceof Answer.Got<Outcome.Applied<Result>> got) {
+                                acknowledged++;
+                                hasWritten |= !(got.value().result() instanceof Refusal);
+                                oracle().require(
+                                                !hasWritten || oracle().isPromoted,
+                                                "SB1",
+                                                "a standby has taken a client's put",
+                                                got.value());
+                            }
+                        });
+    }
+
+    private void read(StandbyProcess process) {
+        if (!process.machine.isStandby() || !process.machine.state().hasCopy()) {
+            return;
+        }
+        long acknowledgedRevision = source().original.store.revision();
+        process.barrier()
+                .await(failure -> {
+                    cluster()
+                            .count(
+                                    failure == null
+                                            ? "read passed the barrier"
+                                            : "read failed at the barrier");
+                    long revision = process.machine.store().revision();
+                    oracle().require(
+                                    failure != null
+                                            || source().isReplaced()
+                                            || revision >= acknowledgedRevision,
+                                    "SB3",
+                                    "a linearizable read sees an older revision than the source"
+                                        + " had",
+                                    revision,
+                                    acknowledgedRevision);
+                });
+    }
+
+    /** Counts what a command has done, however many members apply it. */
+    void countOnce(long index, String what) {
+        if (countedIndexes.add(index)) {
+            cluster().count(what);
+        }
+    }
+
+    long nowNanos() {
+        return cluster().now();
+    }
+
+    @Override
+    public StateMachine<Result> machine() {
+        throw new UnsupportedOperationException("a standby runs only on an engine");
+    }
+
+    @Override
+    public long digest(Result result) {
+        return result instanceof Refusal ? 1 : 0;
+    }
+
+    @Override
+    public void stop() {
+        isStopped = true;
+        source().heal();
+    }
+
+    @Override
+    public boolean isIdle() {
+        return true;
+    }
+
+    @Override
+    public long acknowledged() {
+        return acknowledged;
+    }
+
+    @Override
+    public @Nullable String check() {
+        return null;
+    }
+}

@@ -1,0 +1,169 @@
+package io.jangada.simtools.standby;
+
+import io.jangada.database.internal.engine.MirrorRecords;
+import io.jangada.kv.Lease;
+import io.jangada.kv.Store;
+import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.sim.world.Cluster;
+import io.jangada.simtools.standby.SourceStore.Metadata;
+import io.jangada.standby.state.StandbyMachine;
+import io.jangada.standby.state.StandbyState;
+import io.jangada.standby.state.StandbyState.Phase;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Compares the members of the standby with the original source: SB1, SB2, SB4 and SB7. */
+final class StandbyOracle {
+    private final Cluster<?> cluster;
+    private final SimSource source;
+    private final SourceStore original;
+
+    /** For each planned promotion that was not refused, the source's last change before it. */
+    private final List<Integer> plannedAtChanges = new ArrayList<>();
+
+    /** The most pieces of each transfer, by its ID. */
+    private final Map<Long, Integer> transfers = new TreeMap<>();
+
+    boolean isClaimed;
+    boolean hasCopy;
+    boolean isPromoted;
+
+    StandbyOracle(Cluster<?> cluster, SimSource source) {
+        this.cluster = cluster;
+        this.source = source;
+        this.original = source.original;
+    }
+
+    void require(boolean condition, String rule, String otherwise, Object... values) {
+        if (!condition) {
+            cluster.report(
+                    rule, String.format(Locale.ROOT, "%s %s", otherwise, Arrays.toString(values)));
+        }
+    }
+
+    /** Returns what to run if the promotion is refused. */
+    Runnable onPromotionPlanned() {
+        Integer change = original.metadata.size() - 1;
+        plannedAtChanges.add(change);
+        return () -> plannedAtChanges.remove(change);
+    }
+
+    void checkState(StandbyMachine machine) {
+        StandbyState state = machine.state();
+        isClaimed |= state.isStandby();
+        hasCopy |= state.hasCopy();
+        transfers.merge(state.transfer().id(), state.transfer().pieces(), Math::max);
+        require(
+                state.phase() != Phase.STOPPED || source.isReplaced(),
+                "SB2",
+                "the standby has stopped following its own source",
+                state.stopReason());
+        if (state.hasCopy()) {
+            Store store = machine.store();
+            require(
+                    store.compactRevision() <= Math.max(1, original.store.compactRevision()),
+                    "SB1",
+                    "the standby has compacted ahead of the source",
+                    store.compactRevision());
+            AuthStore.State auth = Metadata.of(store, machine.auth()).auth();
+            require(
+                    original.metadata.reversed().stream()
+                            .anyMatch(past -> past.auth().equals(auth)),
+                    "SB2",
+                    "the original source never had these users",
+                    auth);
+        }
+    }
+
+    /** Checks the keys, and the events after {@code checkedRevision}. */
+    void checkHistory(Store store, long checkedRevision) {
+        checkKeys(store, store.revision());
+        long first = Math.max(checkedRevision, store.compactRevision()) + 1;
+        for (long revision = first; revision <= store.revision(); revision++) {
+            var events = SourceStore.eventsOf(store, revision);
+            require(
+                    events.equals(original.eventsAt(revision)),
+                    "SB1",
+                    "the events of a revision differ from the source's",
+                    revision,
+                    events,
+                    original.eventsAt(revision));
+        }
+    }
+
+    private void checkKeys(Store store, long revision) {
+        require(
+                SourceStore.keysOf(store).equals(original.keysAt(revision)),
+                "SB1",
+                "the keys differ from those of the original source at revision",
+                revision);
+    }
+
+    /** Checks a member that has just applied the promotion. */
+    void checkPromotion(StandbyMachine machine) {
+        Store store = machine.store();
+        StandbyState.Promotion promotion = machine.state().promotion();
+        boolean isForced = promotion.bumpedRevision() != 0;
+        if (!isPromoted) {
+            cluster.count(isForced ? "forced promotion" : "planned promotion");
+        }
+        isPromoted = true;
+        checkKeys(store, promotion.lastRevision());
+        for (Lease lease : store.leases()) {
+            require(lease.remaining() == lease.ttl(), "SB4", "a lease lacks its whole TTL", lease);
+        }
+        if (isForced) {
+            require(
+                    store.revision() > original.store.revision()
+                            && store.compactRevision() == store.revision(),
+                    "SB5",
+                    "a forced promotion has not bumped and compacted the revision",
+                    store.revision(),
+                    store.compactRevision());
+        } else if (plannedAtChanges.isEmpty()) {
+            cluster.report("SB4", "a promotion that was refused has taken effect");
+        } else {
+            checkNothingLost(Metadata.of(store, machine.auth()));
+        }
+    }
+
+    /**
+     * A source that is not quiet may change after the last question, so any later state will do.
+     */
+    private void checkNothingLost(Metadata held) {
+        List<Metadata> since =
+                original.metadata.subList(plannedAtChanges.getFirst(), original.metadata.size());
+        require(
+                held.revision() >= since.getFirst().revision()
+                        && since.stream()
+                                .anyMatch(past -> past.leaseTtls().equals(held.leaseTtls()))
+                        && since.stream().anyMatch(past -> past.auth().equals(held.auth())),
+                "SB4",
+                "a planned promotion differs from the source",
+                held,
+                since.getLast());
+    }
+
+    boolean hasPieces(MirrorRecords records) {
+        return transfers.entrySet().stream()
+                .anyMatch(transfer ->
+                        IntStream.range(0, transfer.getValue())
+                                .anyMatch(number -> hasPiece(records, transfer.getKey(), number)));
+    }
+
+    private static boolean hasPiece(MirrorRecords records, long transfer, int number) {
+        try {
+            records.readPiece(transfer, number);
+            return true;
+        } catch (EngineException missing) {
+            return false;
+        }
+    }
+}

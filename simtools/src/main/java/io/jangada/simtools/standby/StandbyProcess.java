@@ -1,0 +1,232 @@
+package io.jangada.simtools.standby;
+
+import io.jangada.database.DurableDatabase;
+import io.jangada.database.internal.engine.DatabaseMirror;
+import io.jangada.database.internal.engine.MirrorRecords;
+import io.jangada.kv.Event;
+import io.jangada.kv.Refusal;
+import io.jangada.kv.Result;
+import io.jangada.kv.ResultBudget;
+import io.jangada.kv.Span;
+import io.jangada.kv.Watcher;
+import io.jangada.kv.Watches;
+import io.jangada.node.Outcome;
+import io.jangada.node.Part;
+import io.jangada.raft.Bytes;
+import io.jangada.raft.Standing;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.load.EngineDatabase;
+import io.jangada.sim.load.SimThread;
+import io.jangada.sim.world.HostProcess;
+import io.jangada.standby.follow.FollowContext;
+import io.jangada.standby.follow.SourceFollower;
+import io.jangada.standby.follow.SourceReadBarrier;
+import io.jangada.standby.follow.StandbyHost;
+import io.jangada.standby.state.StandbyCodec;
+import io.jangada.standby.state.StandbyMachine;
+import io.jangada.standby.state.StandbyState;
+import io.jangada.standby.state.StandbyState.Phase;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/** One process of a member of the standby, assembled as the server does it. */
+final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
+    /** Longer than any run, so that a missing wake-up shows. */
+    private static final long IDLE_MAX_NANOS = Duration.ofDays(1).toNanos();
+
+    final StandbyMachine machine;
+    private final StandbyLoad load;
+    private final DurableDatabase database;
+    private @Nullable Parts parts;
+    private long checkedRevision;
+
+    /** What runs beside the member. */
+    private final class Parts {
+        final HostProcess<Result> process;
+        final SimThread followerThread;
+        final SimThread barrierThread;
+        final SourceFollower follower;
+        final SourceReadBarrier barrier;
+
+        Parts(HostProcess<Result> process, Choice choice) {
+            this.process = process;
+            FollowContext context =
+                    new FollowContext(
+                            StandbyProcess.this,
+                            machine,
+                            load,
+                            process::clockNanos,
+                            () -> Instant.ofEpochSecond(1_000_000, process.clockNanos()),
+                            choice::bits,
+                            load.pieceBytes);
+            followerThread = new SimThread(process, choice, () -> turn(follower()));
+            barrierThread = new SimThread(process, choice, () -> turn(barrier()));
+            follower = new SourceFollower(context, followerThread::wake);
+            barrier = new SourceReadBarrier(context, barrierThread::wake);
+        }
+    }
+
+    StandbyProcess(StandbyLoad load, DurableDatabase database) {
+        this.load = load;
+        this.database = database;
+        this.machine = new StandbyMachine(database);
+    }
+
+    private static long turn(Part part) {
+        return part.turn() ? 0 : part.patience(IDLE_MAX_NANOS);
+    }
+
+    private Parts parts() {
+        return Objects.requireNonNull(parts);
+    }
+
+    SourceFollower follower() {
+        return parts().follower;
+    }
+
+    SourceReadBarrier barrier() {
+        return parts().barrier;
+    }
+
+    MirrorRecords records() {
+        return Objects.requireNonNull(DatabaseMirror.of(database).records());
+    }
+
+    @Override
+    public void onStarted(HostProcess<Result> process) {
+        parts = new Parts(process, load.choice);
+        load.processes.put(process.id(), this);
+        parts.followerThread.wake();
+    }
+
+    @Override
+    public void onCrashed() {
+        load.processes.values().remove(this);
+    }
+
+    @Override
+    public Result apply(long index, Bytes command) {
+        StandbyOracle oracle = load.oracle();
+        StandbyState before = machine.state();
+        long revisionBefore = machine.store().revision();
+        OpenWatch watch = load.hasForced && before.isStandby() ? new OpenWatch() : null;
+        Result result = machine.apply(index, command, ResultBudget.unlimited());
+        boolean isCancelled = watch != null && watch.end();
+        StandbyState after = machine.state();
+        if (before.phase() == Phase.PROMOTED) {
+            oracle.require(
+                    !StandbyCodec.matches(command)
+                            || (result instanceof Refusal
+                                    && after.equals(before)
+                                    && machine.store().revision() == revisionBefore),
+                    "SB6",
+                    "a command of the standby has changed a promoted store at index",
+                    index);
+        } else if (after.phase() == Phase.PROMOTED) {
+            oracle.checkPromotion(machine);
+            oracle.require(
+                    isCancelled || after.promotion().bumpedRevision() == 0,
+                    "SB5",
+                    "a watcher has outlived the forced promotion at index",
+                    index);
+        } else {
+            if (before.transfer().pieces() > 0
+                    && after.transfer().pieces() == 0
+                    && machine.store().revision() > revisionBefore) {
+                boolean isCopy = before.transfer().isCopy();
+                load.countOnce(
+                        index,
+                        isCopy
+                                ? (before.hasCopy() ? "second copy" : "first copy")
+                                : "staged revision");
+                checkedRevision = isCopy ? 0 : checkedRevision;
+            }
+            check();
+        }
+        return result;
+    }
+
+    private void check() {
+        load.oracle().checkState(machine);
+        if (machine.state().hasCopy() && machine.store().revision() != checkedRevision) {
+            load.oracle().checkHistory(machine.store(), checkedRevision);
+            checkedRevision = machine.store().revision();
+        }
+    }
+
+    @Override
+    public void applied(long index) {
+        if (parts != null) {
+            parts.followerThread.wake();
+            parts.barrier.onApplied();
+        }
+    }
+
+    @Override
+    public void onRestoreEnded() {
+        checkedRevision = 0;
+        applied(0);
+    }
+
+    /** Members start before the source, which needs the running cluster's clock. */
+    @Override
+    public long leaderTerm() {
+        var status = parts().process.member().status();
+        return load.isStarted() && status.role() == Standing.LEADER ? status.currentTerm() : 0;
+    }
+
+    @Override
+    public int clusterVersion() {
+        return parts().process.member().clusterVersion();
+    }
+
+    @Override
+    public long quotaBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public CompletableFuture<Outcome<Result>> propose(Bytes command) {
+        return parts().process.member().propose(command);
+    }
+
+    /** A watcher that has all events so far. */
+    private final class OpenWatch implements Watcher.Listener {
+        private final Watches watches = new Watches(machine::store);
+        private final Watcher watcher = new Watcher(Span.ALL, machine.store().revision() + 1, this);
+        private boolean isCompacted;
+
+        OpenWatch() {
+            watches.add(watcher);
+            dispatch();
+        }
+
+        private void dispatch() {
+            while (watches.doWork()) {}
+        }
+
+        /** Returns whether the watcher was cancelled as compacted. */
+        boolean end() {
+            dispatch();
+            watches.remove(watcher);
+            dispatch();
+            return isCompacted;
+        }
+
+        @Override
+        public boolean events(List<Event> events, long revision) {
+            return true;
+        }
+
+        @Override
+        public void compacted(long compactRevision) {
+            isCompacted = true;
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.jangada.simtools.standby;
+
+import io.jangada.kv.Result;
+import io.jangada.node.DurableStateMachine;
+import io.jangada.sim.chance.Choice;
+import io.jangada.sim.load.EngineDatabase;
+import io.jangada.sim.load.EngineStorage;
+import io.jangada.sim.world.HostProcess;
+import io.jangada.sim.world.MachineStorage;
+
+/**
+ * An engine whose snapshots for followers are always its files, which carry the standby's record.
+ */
+record StandbyStorage(EngineStorage engine) implements MachineStorage<Result> {
+    /** Its highest draw makes nothing happen. */
+    private static final Choice NO_LOGICAL_SNAPSHOTS = () -> -1L;
+
+    @Override
+    public DurableStateMachine<Result> newMachine() {
+        EngineDatabase drawn = (EngineDatabase) engine.newMachine();
+        return new EngineDatabase(
+                drawn.database(), drawn.checker(), NO_LOGICAL_SNAPSHOTS, drawn.startsOnDisk());
+    }
+
+    @Override
+    public void onStarted(HostProcess<Result> process) {
+        engine.onStarted(process);
+    }
+
+    @Override
+    public void completeFlushes() {
+        engine.completeFlushes();
+    }
+
+    @Override
+    public void crash(boolean powerCut) {
+        engine.crash(powerCut);
+    }
+
+    @Override
+    public void discard() {
+        engine.discard();
+    }
+}
