@@ -34,12 +34,16 @@ import java.util.TreeMap;
 final class StandbyLoad implements Workload<Result>, Source {
     private static final long SECOND_NANOS = 1_000_000_000;
 
+    /** Each accident happens to one of this many consecutive seeds. */
+    private static final int SEEDS_PER_ACCIDENT = 13;
+
     /** The running processes. */
     final Map<ServerId, StandbyProcess> processes = new TreeMap<>();
 
     final Choice choice;
     final int pieceBytes;
     private final long faultPhaseNanos;
+    private final SimSource.@Nullable Accident accident;
     private final Set<Long> countedIndexes = new HashSet<>();
     private @Nullable Cluster<Result> cluster;
     private @Nullable SimSource source;
@@ -53,6 +57,9 @@ final class StandbyLoad implements Workload<Result>, Source {
         this.faultPhaseNanos = faultPhaseNanos;
         choice = KeyedRandom.of(seed, "standby", 0);
         pieceBytes = (int) choice.spread(64, 8 << 10);
+        SimSource.Accident[] accidents = SimSource.Accident.values();
+        int place = Math.floorMod(seed, SEEDS_PER_ACCIDENT);
+        accident = place < accidents.length ? accidents[place] : null;
     }
 
     private Cluster<Result> cluster() {
@@ -92,8 +99,8 @@ final class StandbyLoad implements Workload<Result>, Source {
         source = new SimSource(started);
         oracle = new StandbyOracle(started, source);
         runClient();
-        if (choice.happens(0.4)) {
-            started.after(choice.between(0, faultPhaseNanos), this::replaceSource);
+        if (accident != null) {
+            started.after(choice.between(0, faultPhaseNanos * 3 / 4), this::replaceSource);
         }
         for (int left = choice.below(3); left > 0; left--) {
             started.after(choice.between(faultPhaseNanos / 2, faultPhaseNanos), this::tryPromotion);
@@ -101,12 +108,11 @@ final class StandbyLoad implements Workload<Result>, Source {
     }
 
     private void replaceSource() {
-        if (isStopped || oracle().isPromoted) {
+        if (accident == null || isStopped || oracle().isPromoted) {
             return;
         }
         if (oracle().hasCopy) {
-            SimSource.Accident[] accidents = SimSource.Accident.values();
-            source().suffer(accidents[choice.below(accidents.length)]);
+            source().suffer(accident);
         } else {
             cluster().after(SECOND_NANOS, this::replaceSource);
         }
@@ -195,7 +201,7 @@ final class StandbyLoad implements Workload<Result>, Source {
                                             || revision >= acknowledgedRevision,
                                     "SB3",
                                     "a linearizable read sees an older revision than the source"
-                                        + " had",
+                                            + " had",
                                     revision,
                                     acknowledgedRevision);
                 });

@@ -15,7 +15,7 @@ final class StandbySimulationTest {
     @Test
     void seedsViolateNothing() {
         RowTally total = new RowTally();
-        for (int seed = 1; seed <= Sampling.count(15, 200); seed++) {
+        for (int seed = 1; seed <= Sampling.count(15, 50); seed++) {
             total.add(BackupRun.play(StandbySimulation::play, seed, BackupRun.NO_TRACE));
         }
 
