@@ -15,7 +15,6 @@ import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
-import io.jangada.client.Watch;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Span;
 import io.jangada.kv.auth.AuthStore;

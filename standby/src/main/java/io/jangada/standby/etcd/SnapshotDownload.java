@@ -65,7 +65,6 @@ final class SnapshotDownload implements AutoCloseable {
         BlockingClientCall<SnapshotRequest, SnapshotResponse> call =
                 channel.stream(
                         MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance());
-        call.halfClose();
         try (OutputStream out = Files.newOutputStream(file)) {
             SnapshotResponse response = read(call);
             requireRoomFor(response == null ? 0 : response.getRemainingBytes());

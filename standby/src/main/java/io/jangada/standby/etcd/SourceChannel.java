@@ -102,12 +102,17 @@ final class SourceChannel implements AutoCloseable {
         return ClientCalls.blockingV2UnaryCall(withHeaders(used), method, options, request);
     }
 
-    /** Starts a call with one request, and leaves its stream open. */
+    /** Starts a call with one request. If the method takes more, its stream stays open. */
     <Q, R> BlockingClientCall<Q, R> stream(MethodDescriptor<Q, R> method, Q request)
             throws StatusException, InterruptedException {
+        Channel authorized = withHeaders(token());
+        if (method.getType().clientSendsOneMessage()) {
+            // Such a call never reports that it is ready, so a write would wait for good.
+            return ClientCalls.blockingV2ServerStreamingCall(
+                    authorized, method, CallOptions.DEFAULT, request);
+        }
         BlockingClientCall<Q, R> call =
-                ClientCalls.blockingBidiStreamingCall(
-                        withHeaders(token()), method, CallOptions.DEFAULT);
+                ClientCalls.blockingBidiStreamingCall(authorized, method, CallOptions.DEFAULT);
         call.write(request);
         return call;
     }

@@ -67,6 +67,9 @@ public final class SourceFollower implements Part, AutoCloseable {
     /** Why the standby must stop, until its log says so. */
     private @Nullable StandbyException divergence;
 
+    /** Whether the last failure has caused a copy or ended one, so that the next copy shows it. */
+    private boolean isProblemOfCopy;
+
     private @Nullable PromotionRequest promotion;
     private Phase loggedPhase;
 
@@ -142,7 +145,7 @@ public final class SourceFollower implements Part, AutoCloseable {
                             SourceMark.NONE,
                             StandbyException.failed(
                                     "following needs cluster version 3; start every member with"
-                                        + " --follow"),
+                                            + " --follow"),
                             -1);
         }
     }
@@ -165,7 +168,7 @@ public final class SourceFollower implements Part, AutoCloseable {
             progress =
                     new Progress(
                             mark,
-                            session.isStreaming() ? null : progress.problem,
+                            session.isStreaming() || !isProblemOfCopy ? null : progress.problem,
                             session.copiedBytes());
         }
     }
@@ -176,6 +179,7 @@ public final class SourceFollower implements Part, AutoCloseable {
         endSession(failure);
         Duration pause = retries.onFailure(failure, machine.store().revision(), wasCopying);
         notBeforeNanos = context.clock().now() + pause.toNanos();
+        isProblemOfCopy = wasCopying || retries.approach() == FollowSession.Approach.COPY;
         if (failure.kind() == Kind.DIVERGED) {
             divergence = failure;
         }
