@@ -308,13 +308,13 @@ public final class ServerFlags {
             STANDBY.flag("follow", text("ENDPOINTS"))
                     .help(
                             "Start a new cluster as a read-only standby of the etcd or Jangada at"
-                                + " these client URLs. Give every member the same ones. Not in"
-                                + " etcd.");
+                                    + " these client URLs. Give every member the same ones. Not in"
+                                    + " etcd.");
     public static final Flag<String> FOLLOW_CACERT =
             STANDBY.flag("follow-cacert", FILE)
                     .help(
                             "CA certificates (PEM) that verify the source, in place of the JDK's."
-                                + " Not in etcd.");
+                                    + " Not in etcd.");
     public static final Flag<String> FOLLOW_CERT =
             STANDBY.flag("follow-cert", FILE)
                     .help("Client certificate (PEM) for the source. Not in etcd.");
@@ -325,7 +325,7 @@ public final class ServerFlags {
             STANDBY.flag("follow-user", text("NAME[:PASSWORD]"))
                     .help(
                             "Log in to the source as this user, which needs the role root. Not in"
-                                + " etcd.");
+                                    + " etcd.");
     public static final Flag<String> FOLLOW_PASSWORD_FILE =
             STANDBY.flag("follow-password-file", FILE)
                     .help("File whose first line is the password of --follow-user. Not in etcd.");

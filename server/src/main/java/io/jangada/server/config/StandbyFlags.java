@@ -115,7 +115,7 @@ final class StandbyFlags {
         if (passwords != (login[0].isEmpty() ? 0 : 1)) {
             throw new StartupException(
                     "give either --follow-user NAME:PASSWORD, or --follow-user NAME with"
-                        + " --follow-password-file");
+                            + " --follow-password-file");
         }
         if (file == null) {
             return login[login.length - 1];

@@ -298,7 +298,7 @@ final class SnapshotCommandTest {
         assertThat(restore(etcd, "a", 1, "--max-cluster-version=1").err())
                 .contains(etcd + " needs cluster version 2, but --max-cluster-version is 1");
         assertThat(restore(backup, "a", 1, "--max-cluster-version=3").err())
-                .contains("--max-cluster-version must be from 1 to 2, was 3");
+                .contains("--max-cluster-version must be from 1 to 3, was 4");
         assertThat(folder.resolve("a")).doesNotExist();
     }
 

@@ -52,7 +52,7 @@ final class StandbyOracle {
     Runnable onPromotionPlanned() {
         Integer change = original.metadata.size() - 1;
         plannedAtChanges.add(change);
-        return () -> plannedAtChanges.remove(change);
+        return () -> plannedAtChanges.remove(/* element */ change);
     }
 
     void checkState(StandbyMachine machine) {
