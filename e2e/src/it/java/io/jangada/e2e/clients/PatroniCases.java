@@ -4,6 +4,7 @@ import static io.jangada.e2e.clients.ClientsIT.CLUSTER;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.client.Client;
 import io.jangada.client.Permission;
 import io.jangada.client.Range;
 import io.jangada.client.Users;
@@ -40,12 +41,8 @@ abstract class PatroniCases {
     @Test
     void killedPrimaryIsReplaced() throws IOException {
         try (RootShell shell = RootShell.open(folder, ":", "patroni")) {
-            shell.runIfAllowed("ls /usr/lib/postgresql/*/bin/postgres");
-            shell.runIfAllowed("unshare --pid --ipc --fork --mount-proc true");
-            Files.copy(CONFIGURATION, folder.resolve("patroni.yml"));
-            shell.run("chown -R postgres: " + folder);
-            enableAuth();
-            String programs = shell.run("ls -d /usr/lib/postgresql/*/bin | sort -V | tail -n 1");
+            Path programs = prepare(shell, folder);
+            enableAuth(CLUSTER.client());
             try (PostgresNode one = node("one", programs);
                     PostgresNode two = node("two", programs)) {
                 one.start();
@@ -58,9 +55,18 @@ abstract class PatroniCases {
         }
     }
 
+    /** Prepares {@code folder} for nodes, and returns the directory of PostgreSQL's programs. */
+    static Path prepare(RootShell shell, Path folder) throws IOException {
+        shell.runIfAllowed("ls /usr/lib/postgresql/*/bin/postgres");
+        shell.runIfAllowed("unshare --pid --ipc --fork --mount-proc true");
+        Files.copy(CONFIGURATION, folder.resolve("patroni.yml"));
+        shell.run("chown -R postgres: " + folder);
+        return Path.of(shell.run("ls -d /usr/lib/postgresql/*/bin | sort -V | tail -n 1").strip());
+    }
+
     /** Creates the user that patroni.yml names, and enables authentication. */
-    private static void enableAuth() {
-        Users users = CLUSTER.client().users();
+    static void enableAuth(Client client) {
+        Users users = client.users();
         users.add("root", "secret");
         users.grantRole("root", "root");
         users.add("patroni", "pw");
@@ -72,8 +78,8 @@ abstract class PatroniCases {
         users.enable();
     }
 
-    private PostgresNode node(String name, String programs) {
-        return new PostgresNode(name, folder, Path.of(programs.strip()), CLUSTER.endpoints());
+    private PostgresNode node(String name, Path programs) {
+        return new PostgresNode(name, folder, programs, CLUSTER.endpoints());
     }
 
     private static void failOver(PostgresNode primary, PostgresNode replica) {

@@ -46,6 +46,7 @@ final class MonitoringIT {
 
     private final int demoPort = FreePorts.range(6);
     private final String tlsMember = "127.0.0.1:" + FreePorts.free();
+    private final String standby = "127.0.0.1:" + FreePorts.free();
     private final String prometheus = "127.0.0.1:" + FreePorts.free();
     private final List<TestProcess> programs = new ArrayList<>();
 
@@ -64,6 +65,7 @@ final class MonitoringIT {
         TestProcess demo =
                 start("demo", launcher, "demo", "--port=" + demoPort, "--dir=" + folder + "/demo");
         startMemberWithCertificate();
+        startStandby();
         demo.awaitLine("press Ctrl-C to stop");
         startPrometheus();
 
@@ -116,6 +118,17 @@ final class MonitoringIT {
         start("tls", command.toArray(String[]::new)).awaitLine("ready to serve");
     }
 
+    private void startStandby() {
+        String peer = "http://127.0.0.1:" + FreePorts.free();
+        List<String> command = new ArrayList<>(JangadaCommand.server());
+        command.addAll(List.of("--data-dir=" + folder.resolve("standby"), "--follow=" + tlsMember));
+        command.add("--listen-client-urls=http://" + standby);
+        command.add("--advertise-client-urls=http://" + standby);
+        command.add("--listen-peer-urls=" + peer);
+        command.add("--initial-advertise-peer-urls=" + peer);
+        start("standby", command.toArray(String[]::new)).awaitLine("the standby has copied");
+    }
+
     /** Starts Prometheus with the shipped configuration, on other ports and at a faster pace. */
     private void startPrometheus() throws IOException {
         String configuration =
@@ -129,7 +142,9 @@ final class MonitoringIT {
                 file,
                 configuration
                         + "  - {job_name: jangada-tls, static_configs: [{targets: ['%s']}]}\n"
-                                .formatted(tlsMember));
+                                .formatted(tlsMember)
+                        + "  - {job_name: jangada-standby, static_configs: [{targets: ['%s']}]}\n"
+                                .formatted(standby));
         Files.copy(DeployFiles.PROMETHEUS.resolve("alerts.yaml"), folder.resolve("alerts.yaml"));
         start(
                         "prometheus",

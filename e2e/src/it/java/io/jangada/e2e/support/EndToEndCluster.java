@@ -154,6 +154,16 @@ public final class EndToEndCluster
 
     /** Also lets {@code prepare} fill each member's {@link #data} first. */
     public void startAll(List<String> server, IntConsumer prepare) throws IOException {
+        launchAll(server, prepare);
+        IntStream.range(0, members.length).forEach(this::awaitServing);
+    }
+
+    /** Starts all members, and does not wait until they serve. */
+    public void launchAll() throws IOException {
+        launchAll(JangadaCommand.server(), _ -> {});
+    }
+
+    private void launchAll(List<String> server, IntConsumer prepare) throws IOException {
         String parent = System.getProperty("it.clusters");
         directory =
                 parent == null
@@ -162,7 +172,6 @@ public final class EndToEndCluster
         environment.open(directory);
         IntStream.range(0, members.length).forEach(prepare);
         IntStream.range(0, members.length).forEach(i -> start(i, command(i, data(i), server)));
-        IntStream.range(0, members.length).forEach(this::awaitServing);
     }
 
     @Override
