@@ -293,6 +293,20 @@ A wrong answer fails the run; a missed target is marked in the table.\
                             RangeBench.Work.class,
                             "Run only these rows: ${COMPLETION-CANDIDATES} (default: all)."));
 
+    private static final Selection STANDBY =
+            new Selection(
+                    "standby",
+"""
+Measures a standby of three members that follows three members of etcd.
+First etcd gets puts at half of its peak rate, which the standby must keep up
+with. Then a planned promotion is timed beside a snapshot and restore of the
+same keys. Wrong data fails the run; a missed target is marked in the table.\
+""",
+                    List.of(Row.STANDBY),
+                    KEYS.count(500_000, "Number of keys at the promotion"),
+                    SECONDS.seconds(20, "Duration of each measurement of a rate"),
+                    WARMUP.seconds(30, "Seconds of load on the standby before the measurement"));
+
     private static final Selection GROUPS =
             new Selection(
                     "groups",
@@ -341,7 +355,7 @@ StoreBench the key-value store.\
     static final List<Selection> SUBCOMMANDS =
             List.of(
                     TARGETS, COUNTS, LIBRARY, IMAGE, OVERLOAD, FAILOVER, HANDOVER, FAULTS, RESTART,
-                    JOIN, STORE, RANGES, GROUPS, CAPACITY, MICRO);
+                    JOIN, STORE, RANGES, STANDBY, GROUPS, CAPACITY, MICRO);
 
     private Selections() {}
 

@@ -56,6 +56,7 @@ final class SelectionsTest {
                         + " catch-up",
                 "groups --groups 1 --times 1 --busy-groups 1 --seconds 1 --warmup 1 --row"
                         + " hosts,rate",
+                "standby --keys 1 --seconds 1 --warmup 1",
                 "capacity --mib 1 --value-bytes 1",
                 "micro StepBench --seconds 0.5 --forks 0"
             })

@@ -29,9 +29,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -206,13 +212,63 @@ public final class ProcessCluster implements AutoCloseable {
         return alone;
     }
 
+    /** Starts three members that follow {@code source}, and waits until all have copied it. */
+    public static ProcessCluster startStandby(ProcessCluster source, Path directory)
+            throws IOException {
+        String endpoints =
+                IntStream.range(0, source.size())
+                        .mapToObj(source::clientUrl)
+                        .collect(Collectors.joining(","));
+        return start(
+                unstarted(directory, List.of("--follow=" + endpoints)),
+                standby -> IntStream.range(0, MEMBERS).forEach(i -> standby.awaitKey(i, READY)));
+    }
+
+    /** Restores three members at the same time, starts them and waits until all serve. */
+    public static ProcessCluster startRestored(Path snapshot, Path directory)
+            throws IOException, InterruptedException {
+        ProcessCluster cluster = unstarted(directory, List.of());
+        List<Callable<String>> restores = new ArrayList<>();
+        for (int i = 0; i < MEMBERS; i++) {
+            var command =
+                    new ArrayList<>(
+                            List.of(launcher(), "snapshot", "restore", snapshot.toString()));
+            command.addAll(cluster.identityFlags(i));
+            restores.add(() -> ExternalCommands.run(command));
+        }
+        try (ExecutorService threads = Executors.newFixedThreadPool(MEMBERS)) {
+            for (Future<String> restore : threads.invokeAll(restores)) {
+                if (restore.state() == Future.State.FAILED) {
+                    Throwable cause = restore.exceptionNow();
+                    throw new IOException(cause.getMessage(), cause);
+                }
+            }
+        }
+        return start(cluster);
+    }
+
+    private static ProcessCluster unstarted(Path directory, List<String> flags) throws IOException {
+        return new ProcessCluster(
+                ServerProduct.JANGADA,
+                MEMBERS,
+                directory,
+                MemberHosts.LOOPBACK,
+                ResourceLimits.NONE,
+                flags,
+                null);
+    }
+
     private static ProcessCluster start(ProcessCluster cluster) throws IOException {
+        return start(cluster, ProcessCluster::awaitReady);
+    }
+
+    private static ProcessCluster start(ProcessCluster cluster, Consumer<ProcessCluster> await)
+            throws IOException {
         try {
             for (int i = 0; i < cluster.founders; i++) {
                 cluster.addMember(i);
             }
-            cluster.awaitReady();
-            IntStream.range(0, cluster.founders).forEach(cluster::awaitServing);
+            await.accept(cluster);
             return cluster;
         } catch (IOException | RuntimeException failed) {
             cluster.close();
@@ -220,8 +276,12 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
+    private Path dataDirectory(int index) {
+        return directory.resolve(product.label + index);
+    }
+
     private void addMember(int i) throws IOException {
-        dataDirectories.add(directory.resolve(product.label + i));
+        dataDirectories.add(dataDirectory(i));
         processes.add(launch(i));
         control.add(connect(i));
     }
@@ -265,7 +325,7 @@ public final class ProcessCluster implements AutoCloseable {
     public List<String> identityFlags(int index) {
         return List.of(
                 "--name=m" + index,
-                "--data-dir=" + dataDirectories.get(index),
+                "--data-dir=" + dataDirectory(index),
                 "--initial-cluster=" + initialCluster(),
                 "--initial-advertise-peer-urls=" + url(index, peerPorts.get(index)));
     }
@@ -503,7 +563,20 @@ public final class ProcessCluster implements AutoCloseable {
         return founders;
     }
 
-    private void awaitReady() {
+    /** Returns the revisions that the members have applied. */
+    public LongSummaryStatistics revisions() {
+        return IntStream.range(0, size())
+                .mapToLong(i -> status(i, 10).getHeader().getRevision())
+                .summaryStatistics();
+    }
+
+    /** Waits until the cluster has accepted a write, and all members serve. */
+    public void awaitReady() {
+        awaitWritable();
+        IntStream.range(0, founders).forEach(this::awaitServing);
+    }
+
+    private void awaitWritable() {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
         while (true) {
             // After a slow start, gRPC would otherwise wait many seconds before it connects again.

@@ -46,6 +46,7 @@ import io.jangada.bench.scenario.OverloadResult;
 import io.jangada.bench.scenario.RangeBench;
 import io.jangada.bench.scenario.RestartBench;
 import io.jangada.bench.scenario.SnapshotBench;
+import io.jangada.bench.scenario.StandbyBench;
 
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
@@ -303,6 +304,16 @@ final class Scenarios {
                         settings.seconds(SECONDS),
                         settings.seconds(WARMUP));
         return run.folder.use(bench::run);
+    }
+
+    static List<Figure> standby(BenchRun run) throws IOException, InterruptedException {
+        double warmUpSeconds = run.settings.seconds(WARMUP);
+        double seconds = run.settings.seconds(SECONDS);
+        int keys = run.settings.count(KEYS);
+        return TargetFigures.standby(
+                run.folder.use(data -> StandbyBench.follow(data, warmUpSeconds, seconds)),
+                keys,
+                run.folder.use(data -> StandbyBench.migrate(data, keys)));
     }
 
     static List<Figure> groupRate(BenchRun run) throws IOException, InterruptedException {

@@ -30,6 +30,7 @@ import io.jangada.bench.scenario.LargeStoreBench.StoreCost;
 import io.jangada.bench.scenario.RestartBench.RestartResult;
 import io.jangada.bench.scenario.SnapshotBench.PhaseLatency;
 import io.jangada.bench.scenario.SnapshotBench.SnapshotBenchResult;
+import io.jangada.bench.scenario.StandbyBench;
 
 import org.jspecify.annotations.Nullable;
 
@@ -392,6 +393,36 @@ final class TargetFigures {
         results.forEach(result ->
                 hot.rate(result.row().kind().label + "s/s", result.pairs(), AT_LEAST.ratio(0.9)));
         return hot.figures;
+    }
+
+    /** A standby that keeps up still lacks the puts that are on their way at the end. */
+    static List<Figure> standby(
+            StandbyBench.Following load, long keys, StandbyBench.Migration migration) {
+        String following = "A standby at half of etcd's peak";
+        String moving = BenchOutput.format("%,d keys move from etcd", keys);
+        TargetFigures rates =
+                new TargetFigures(following, "the offered load")
+                        .add(
+                                new Metric("applied by the standby", "puts/s", true),
+                                Paired.of(load.standbyRate(), load.offeredRate()),
+                                AT_LEAST.ratio(0.98))
+                        .add(
+                                new Metric("applied by etcd", "puts/s", true),
+                                Paired.of(load.sourceRate(), load.offeredRate()),
+                                null);
+        rates.figures.add(
+                Figure.alone(
+                        following, Metric.cost("lag at the end", "ms"), load.lagMillis(), null));
+        TargetFigures times =
+                new TargetFigures(moving, "snapshot and restore")
+                        .add(
+                                Metric.cost("planned promotion", "s"),
+                                Paired.of(migration.promotionSeconds(), migration.restoreSeconds()),
+                                AT_MOST.ratio(0.2));
+        times.figures.add(
+                Figure.alone(
+                        moving, Metric.cost("first copy", "s"), migration.copySeconds(), null));
+        return concat(rates.figures, times.figures);
     }
 
     static List<Figure> capacity(long keys, List<CapacityBench.Step> steps) {

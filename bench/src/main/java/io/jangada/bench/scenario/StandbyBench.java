@@ -1,0 +1,153 @@
+package io.jangada.bench.scenario;
+
+import static io.jangada.bench.load.ClosedLoopLoad.OperationKind.PUT;
+
+import io.jangada.bench.cluster.ExternalCommands;
+import io.jangada.bench.cluster.Polling;
+import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.load.ClosedLoopLoad;
+import io.jangada.bench.load.SteadyWriter;
+import io.jangada.bench.load.StoreFiller;
+import io.jangada.bench.report.BenchOutput;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Measures three members that follow three members of etcd: under load, and in a promotion. */
+public final class StandbyBench {
+    private static final int PEAK_CLIENTS = 1000;
+    private static final double ETCD_WARM_UP_MAX_SECONDS = 5;
+    private static final int VALUE_BYTES = 256;
+    private static final long CATCH_UP_TIMEOUT_SECONDS = 600;
+
+    /**
+     * How a standby kept up. The rates are puts per second.
+     *
+     * @param sourceRate what etcd applied; if that is less than was offered, etcd was the limit
+     * @param standbyRate what the slowest member of the standby applied
+     * @param lagMillis the time until all members had the revision that etcd had at the end
+     */
+    public record Following(
+            double offeredRate, double sourceRate, double standbyRate, double lagMillis) {}
+
+    /**
+     * The times of two ways to move the same keys.
+     *
+     * @param copySeconds the standby's start and first copy, during which writers need not stop
+     */
+    public record Migration(double copySeconds, double promotionSeconds, double restoreSeconds) {}
+
+    private StandbyBench() {}
+
+    /** Offers etcd half of its peak rate; throws if the standby differs from it afterwards. */
+    public static Following follow(Path directory, double warmUpSeconds, double seconds)
+            throws IOException, InterruptedException {
+        try (var etcd = ProcessCluster.start(ServerProduct.ETCD, directory, List.of())) {
+            ClosedLoopLoad peak = new ClosedLoopLoad(etcd);
+            peak.run(PUT, PEAK_CLIENTS, false, Math.min(warmUpSeconds, ETCD_WARM_UP_MAX_SECONDS));
+            double rate = peak.run(PUT, PEAK_CLIENTS, false, seconds).rate() / 2;
+            peak.compact();
+            BenchOutput.progress(BenchOutput.format("half of etcd's peak is %,.0f puts/s", rate));
+            try (var standby = ProcessCluster.startStandby(etcd, directory)) {
+                BenchOutput.progress("warm-up: " + offer(etcd, standby, rate, warmUpSeconds));
+                Following measured = offer(etcd, standby, rate, seconds);
+                BenchOutput.progress(runStandbyCommand(standby, "verify"));
+                return measured;
+            }
+        }
+    }
+
+    /** Returns when the standby has caught up, so that the next load finds no backlog. */
+    private static Following offer(
+            ProcessCluster etcd, ProcessCluster standby, double rate, double seconds)
+            throws InterruptedException {
+        Following measured;
+        long first = etcd.revisions().getMax();
+        try (SteadyWriter writer = new SteadyWriter(etcd, rate)) {
+            long startNanos = System.nanoTime();
+            TimeUnit.NANOSECONDS.sleep((long) (seconds * 1e9));
+            long last = etcd.revisions().getMax();
+            long endNanos = System.nanoTime();
+            long applied = standby.revisions().getMin();
+            double standbyRate = (applied - first) / secondsSince(startNanos);
+            awaitRevision(standby, last);
+            measured =
+                    new Following(
+                            rate,
+                            (last - first) * 1e9 / (endNanos - startNanos),
+                            standbyRate,
+                            secondsSince(endNanos) * 1e3);
+            long failed = writer.finish().failed();
+            if (failed > 0) {
+                BenchOutput.progress(failed + " puts to etcd failed");
+            }
+        }
+        awaitRevision(standby, etcd.revisions().getMax());
+        return measured;
+    }
+
+    /** Moves {@code keys} both ways; throws if a sample of them has a wrong value afterwards. */
+    public static Migration migrate(Path directory, long keys)
+            throws IOException, InterruptedException {
+        try (var etcd = ProcessCluster.start(ServerProduct.ETCD, directory, List.of())) {
+            BenchOutput.progress(BenchOutput.format("writing %,d keys to etcd", keys));
+            new StoreFiller(etcd, VALUE_BYTES).fillKeys(keys);
+            Path standbyData = Files.createDirectory(directory.resolve("standby"));
+            double copySeconds;
+            double promotionSeconds;
+            long copyStartNanos = System.nanoTime();
+            try (var standby = ProcessCluster.startStandby(etcd, standbyData)) {
+                copySeconds = secondsSince(copyStartNanos);
+                long startNanos = System.nanoTime();
+                BenchOutput.progress(runStandbyCommand(standby, "promote"));
+                standby.awaitReady();
+                promotionSeconds = secondsSince(startNanos);
+                new StoreFiller(standby, VALUE_BYTES).verifySample(0, keys);
+            }
+            Path restoredData = Files.createDirectory(directory.resolve("restored"));
+            return new Migration(
+                    copySeconds, promotionSeconds, restoreSeconds(etcd, restoredData, keys));
+        }
+    }
+
+    private static double restoreSeconds(ProcessCluster etcd, Path directory, long keys)
+            throws IOException, InterruptedException {
+        Path snapshot = directory.resolve("etcd.db");
+        long startNanos = System.nanoTime();
+        ExternalCommands.run(
+                List.of(
+                        "etcdctl",
+                        "--endpoints=" + etcd.clientUrl(0),
+                        "snapshot",
+                        "save",
+                        snapshot.toString()));
+        try (var restored = ProcessCluster.startRestored(snapshot, directory)) {
+            double seconds = secondsSince(startNanos);
+            new StoreFiller(restored, VALUE_BYTES).verifySample(0, keys);
+            return seconds;
+        }
+    }
+
+    private static String runStandbyCommand(ProcessCluster standby, String action)
+            throws IOException, InterruptedException {
+        String endpoints = "--endpoints=" + standby.clientUrl(0);
+        return ExternalCommands.run(
+                        List.of(ProcessCluster.launcher(), "standby", action, endpoints))
+                .strip();
+    }
+
+    private static void awaitRevision(ProcessCluster standby, long revision) {
+        Polling.untilTrue(
+                "the standby did not reach revision " + revision,
+                CATCH_UP_TIMEOUT_SECONDS,
+                () -> standby.revisions().getMin() >= revision);
+    }
+
+    private static double secondsSince(long startNanos) {
+        return (System.nanoTime() - startNanos) / 1e9;
+    }
+}
