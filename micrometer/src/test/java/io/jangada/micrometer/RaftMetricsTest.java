@@ -367,8 +367,15 @@ class RaftMetricsTest {
         bind(leader, registry);
         assertThat(value("stalled", "stage", "apply")).isZero();
         CompletableFuture<Void> released = new CompletableFuture<>();
+        CompletableFuture<Void> blocked = new CompletableFuture<>();
         try {
-            var _ = leader.query(released::join);
+            var _ =
+                    leader.query(() -> {
+                        blocked.complete(null);
+                        return released.join();
+                    });
+            // Otherwise the command may be applied first, and leave the stage without work.
+            blocked.join();
             var _ = leader.propose(Bytes.utf8("x"));
             Await.until(() -> value("stalled", "stage", "apply") == 1);
             assertThat(value("stalled", "stage", "disk")).isZero();
