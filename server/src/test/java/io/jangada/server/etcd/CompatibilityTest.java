@@ -116,8 +116,14 @@ public final class CompatibilityTest {
     @Test
     void listsExactlyTheExportedMetrics(@TempDir Path directory) throws Exception {
         Set<String> metrics;
-        try (TestMember member = TestMember.start(directory, "--metrics=extensive")) {
+        try (TestMember member = TestMember.start(directory.resolve("a"), "--metrics=extensive");
+                TestMember standby =
+                        TestMember.start(
+                                directory.resolve("b"),
+                                "--follow=127.0.0.1:" + member.address().getPort())) {
             metrics = all(member.body("/metrics"), "^# TYPE (\\S+) ");
+            assertThat(metrics).noneMatch(name -> name.contains("standby"));
+            metrics.addAll(all(standby.body("/metrics"), "^# TYPE (jangada_standby\\S+) "));
         }
         assertThat(listedMetrics()).isEqualTo(metrics);
     }

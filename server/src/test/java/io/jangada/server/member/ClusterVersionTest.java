@@ -118,10 +118,10 @@ final class ClusterVersionTest {
 
     @Test
     void rejectsAVersionThatThisReleaseDoesNotHave() {
-        for (String version : List.of("0", "3")) {
+        for (String version : List.of("0", "4")) {
             assertThatThrownBy(
                             () -> maxClusterVersion(Map.of(), "--max-cluster-version=" + version))
-                    .hasMessage("--max-cluster-version must be between 1 and 2, was " + version);
+                    .hasMessage("--max-cluster-version must be between 1 and 3, was " + version);
         }
         assertThatThrownBy(() -> maxClusterVersion(Map.of(), "--max-cluster-version=0.4.0"))
                 .hasMessageContainingAll("--max-cluster-version", "0.4.0");

@@ -186,7 +186,10 @@ final class StandbyTest {
                                 + etcd.endpoint()
                                 + "; send the request there, or promote the standby");
                 assertThat(standby.body("/metrics"))
-                        .contains("jangada_standby_state{state=\"following\"} 1");
+                        .contains(
+                                "jangada_standby_state{state=\"following\"} 1",
+                                "jangada_standby_lag_revisions 0",
+                                "jangada_standby_lag_seconds ");
 
                 grant(source, 9, 800);
                 compact(source, 4);
@@ -296,7 +299,12 @@ final class StandbyTest {
             anonymous.users().grantRole("root", "root");
             anonymous.users().grantRole("app", "root");
             anonymous.users().enable();
-            try (TestMember standby = follow(etcd.endpoint(), "--follow-user=root:secret")) {
+            Path password = Files.writeString(folder.resolve("password"), "\uFEFFsecret\r\n");
+            try (TestMember standby =
+                    follow(
+                            etcd.endpoint(),
+                            "--follow-user=root",
+                            "--follow-password-file=" + password)) {
                 awaitRevision(standby, 1);
                 assertThatThrownBy(() -> all(standby.channel(), true))
                         .hasMessageContaining("user name is empty");

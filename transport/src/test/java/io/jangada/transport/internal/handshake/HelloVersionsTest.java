@@ -137,13 +137,13 @@ class HelloVersionsTest {
     @Test
     void stopsWhenMemberHasAppliedUnsupportedVersion() throws IOException {
         caller.versions = new VersionSupport("0.9.0", 2, 4, 4);
-        caller.clusterVersion = 3;
+        caller.clusterVersion = 4;
         assertThat(verify(hello().setFrom(9).addPeerUrls("http://127.0.0.1:1")))
                 .isInstanceOf(HelloExchange.Refused.class);
         assertThat(callee.unsupported).as("after the hello of an unknown server").isEmpty();
         String reason =
-                "member 2 is too old: the cluster is at version 3, but release 0.5.0 supports"
-                        + " cluster versions 1 to 2; start it with a newer release";
+                "member 2 is too old: the cluster is at version 4, but release 0.5.0 supports"
+                        + " cluster versions 1 to 3; start it with a newer release";
         assertThat(verify(hello())).isEqualTo(new HelloExchange.Refused(reason));
         assertThat(callee.unsupported).containsExactly(reason);
     }
@@ -154,10 +154,10 @@ class HelloVersionsTest {
                 List.of(
                         hello().setRelease("0.5.0\nERROR"),
                         hello().setRelease("x".repeat(65)),
-                        hello().setAllowedClusterVersion(3),
+                        hello().setAllowedClusterVersion(4),
                         hello().setLowestClusterVersion(0),
                         hello().setHighestClusterVersion(-1),
-                        hello().setClusterVersion(3))) {
+                        hello().setClusterVersion(4))) {
             assertThat(verify(hello))
                     .isEqualTo(
                             new HelloExchange.Refused(
