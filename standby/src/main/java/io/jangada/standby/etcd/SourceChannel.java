@@ -3,6 +3,7 @@ package io.jangada.standby.etcd;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.ClientInterceptors;
 import io.grpc.ClientTransportFilter;
 import io.grpc.ManagedChannel;
@@ -115,6 +116,10 @@ final class SourceChannel implements AutoCloseable {
                 ClientCalls.blockingBidiStreamingCall(authorized, method, CallOptions.DEFAULT);
         call.write(request);
         return call;
+    }
+
+    <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method) throws StatusException {
+        return withHeaders(token()).newCall(method, CallOptions.DEFAULT);
     }
 
     private Channel withHeaders(String used) {

@@ -1,6 +1,7 @@
 package io.jangada.standby.etcd;
 
 import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.ExtensionRegistryLite;
@@ -27,7 +28,9 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -62,7 +65,7 @@ final class WatchCall {
 
     private final SourceChannel channel;
     private final WatchCreateRequest request;
-    private @Nullable BlockingClientCall<WatchRequest, byte[]> call;
+    private @Nullable ResponseQueue responses;
 
     WatchCall(SourceChannel channel, WatchCreateRequest request) {
         this.channel = channel;
@@ -92,40 +95,49 @@ final class WatchCall {
         }
     }
 
-    /** Waits for the next response that has events. */
+    /** Waits for a response that has events, and returns those of all that have arrived. */
     SourceConnection.Events next() throws StatusException, InterruptedException, IOException {
-        if (call == null) {
-            call =
-                    channel.stream(
-                            WATCH, WatchRequest.newBuilder().setCreateRequest(request).build());
+        if (responses == null) {
+            responses =
+                    ResponseQueue.start(
+                            channel.newCall(WATCH),
+                            WatchRequest.newBuilder().setCreateRequest(request).build());
         }
-        while (true) {
-            byte[] encoded = read(call);
-            WatchResponse head = withoutEvents(encoded);
-            if (head.getCompactRevision() != 0) {
-                throw new StandbyException(
-                        Kind.COMPACTED,
-                        "the source has compacted its history at revision "
-                                + head.getCompactRevision());
+        List<Iterator<KeyValue>> parts = new ArrayList<>();
+        boolean isFragment = false;
+        while (parts.isEmpty()) {
+            for (byte[] encoded : takeAll(responses)) {
+                WatchResponse head = withoutEvents(encoded);
+                requireOpen(head);
+                Iterator<KeyValue> events = eventsOf(encoded);
+                if (events.hasNext()) {
+                    parts.add(events);
+                    isFragment = head.getFragment();
+                }
             }
-            if (head.getCanceled()) {
-                throw channel.failed("the watch was cancelled: " + head.getCancelReason());
-            }
-            Iterator<KeyValue> events = eventsOf(encoded);
-            if (events.hasNext()) {
-                return new SourceConnection.Events(events, head.getFragment());
-            }
+        }
+        return new SourceConnection.Events(Iterators.concat(parts.iterator()), isFragment);
+    }
+
+    private void requireOpen(WatchResponse head) {
+        if (head.getCompactRevision() != 0) {
+            throw new StandbyException(
+                    Kind.COMPACTED,
+                    "the source has compacted its history at revision "
+                            + head.getCompactRevision());
+        }
+        if (head.getCanceled()) {
+            throw channel.failed("the watch was cancelled: " + head.getCancelReason());
         }
     }
 
-    private byte[] read(BlockingClientCall<WatchRequest, byte[]> from)
-            throws StatusException, InterruptedException {
+    private List<byte[]> takeAll(ResponseQueue from) throws StatusException, InterruptedException {
         try {
-            byte[] encoded = from.read();
-            if (encoded == null) {
+            List<byte[]> taken = from.takeAll();
+            if (taken.isEmpty()) {
                 throw channel.failed("the watch has ended");
             }
-            return encoded;
+            return taken;
         } catch (StatusException failure) {
             if (failure.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED) {
                 throw new StandbyException(Kind.UNWATCHABLE, channel.explain(failure).reason());
