@@ -7,6 +7,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.WireFormat;
 
+import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -56,7 +57,10 @@ final class WatchCall {
         @Override
         public byte[] parse(InputStream message) {
             try {
-                return message.readAllBytes();
+                // readAllBytes would allocate 16 KiB for each response.
+                return message instanceof KnownLength
+                        ? message.readNBytes(message.available())
+                        : message.readAllBytes();
             } catch (IOException unreadable) {
                 throw new UncheckedIOException(unreadable);
             }
