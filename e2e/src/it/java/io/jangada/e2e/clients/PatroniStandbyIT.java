@@ -93,11 +93,17 @@ final class PatroniStandbyIT {
         }
     }
 
-    /** A primary demotes itself after this timeout. 9 s is the most that the TTL allows. */
+    /**
+     * Moves towards Patroni's defaults. The promotion has to fit between two loops, because each
+     * writes the status, and a primary demotes itself after the retry timeout.
+     */
     private static void allowSlowSwitch(Path configuration) throws IOException {
-        String text = Files.readString(configuration);
         Files.writeString(
-                configuration, text.replaceFirst("retry_timeout: .*", "retry_timeout: 9"));
+                configuration,
+                Files.readString(configuration)
+                        .replaceFirst("ttl: .*", "ttl: 30")
+                        .replaceFirst("loop_wait: .*", "loop_wait: 6")
+                        .replaceFirst("retry_timeout: .*", "retry_timeout: 10"));
     }
 
     private static Client asRoot(String endpoint) {
