@@ -1,4 +1,4 @@
-# Three Jangada members on one host, without TLS or authentication. docs/containers.md describes this file.
+# Three Jangada members on one host, without TLS or authentication. docs/operate/containers.md describes this file.
 #
 #   docker compose up --detach --wait
 #   docker compose exec jangada-1 jangada endpoint status --cluster -w table

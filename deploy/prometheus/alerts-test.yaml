@@ -16,7 +16,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: Prometheus has no target whose job name contains "jangada".
-              runbook: docs/monitoring.md#monitoring
+              runbook: docs/operate/monitoring.md#monitoring
 
   - interval: 1m
     input_series:
@@ -34,7 +34,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a does not respond.
-              runbook: docs/members.md#replace-a-member
+              runbook: docs/operate/members.md#replace-a-member
 
   - interval: 1m
     input_series:
@@ -50,7 +50,7 @@ tests:
           - exp_labels: {severity: critical, job: jangada}
             exp_annotations:
               summary: No member of jangada responds.
-              runbook: docs/recovery.md#failure-modes
+              runbook: docs/operate/recovery.md#failure-modes
 
   - interval: 1m
     input_series:
@@ -66,7 +66,7 @@ tests:
           - exp_labels: {severity: critical, job: jangada}
             exp_annotations:
               summary: jangada has no leader, so writes and linearizable reads fail.
-              runbook: docs/recovery.md#recover-from-a-lost-quorum
+              runbook: docs/operate/recovery.md#recover-from-a-lost-quorum
 
   - interval: 1m
     input_series:
@@ -82,7 +82,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a knows no leader, although other members do.
-              runbook: docs/recovery.md#failure-modes
+              runbook: docs/operate/recovery.md#failure-modes
 
   - interval: 1m
     input_series:
@@ -100,7 +100,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, Remote: c3}
             exp_annotations:
               summary: A member of jangada has no connection to member c3.
-              runbook: docs/recovery.md#failure-modes
+              runbook: docs/operate/recovery.md#failure-modes
 
   - interval: 1m
     input_series:
@@ -116,7 +116,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a has restarted more than three times in 30 minutes.
-              runbook: docs/recovery.md#failure-modes
+              runbook: docs/operate/recovery.md#failure-modes
 
   - interval: 1m
     input_series:
@@ -132,7 +132,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada}
             exp_annotations:
               summary: The leader of jangada has changed more than four times in 15 minutes.
-              runbook: docs/recovery.md#failure-modes
+              runbook: docs/operate/recovery.md#failure-modes
 
   - interval: 1m
     input_series:
@@ -150,7 +150,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada}
             exp_annotations:
               summary: The members of jangada have run different versions for six hours.
-              runbook: docs/members.md#restart-a-member
+              runbook: docs/operate/members.md#restart-a-member
 
   - interval: 1m
     input_series:
@@ -170,7 +170,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: The store of member a takes 81% of its quota.
-              runbook: docs/limits.md#the-store-has-reached-its-quota
+              runbook: docs/operate/limits.md#the-store-has-reached-its-quota
 
   - interval: 1m
     input_series:
@@ -190,7 +190,7 @@ tests:
           - exp_labels: {severity: critical, job: jangada, instance: a}
             exp_annotations:
               summary: 'Member a rejects writes or is about to: its store takes 96% of the quota.'
-              runbook: docs/limits.md#the-store-has-reached-its-quota
+              runbook: docs/operate/limits.md#the-store-has-reached-its-quota
 
   - interval: 1m
     input_series:
@@ -218,7 +218,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: More than 1% of the fsyncs of member a take over 100 ms.
-              runbook: docs/recovery.md#failure-modes
+              runbook: docs/operate/recovery.md#failure-modes
 
   - interval: 1m
     input_series:
@@ -234,7 +234,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a keeps rejecting calls because it is overloaded.
-              runbook: docs/limits.md#overload
+              runbook: docs/operate/limits.md#overload
 
   - interval: 1m
     input_series:
@@ -250,7 +250,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Writes through member a keep being rejected or timing out.
-              runbook: docs/limits.md#space-and-load
+              runbook: docs/operate/limits.md#space-and-load
 
   - interval: 1m
     input_series:
@@ -268,7 +268,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a spends more than 10% of its time in garbage collection.
-              runbook: docs/recovery.md#failure-modes
+              runbook: docs/operate/recovery.md#failure-modes
 
   - interval: 1m
     input_series:
@@ -284,7 +284,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a has found a corrupt snapshot on its disk.
-              runbook: docs/recovery.md#verify-a-data-directory
+              runbook: docs/operate/recovery.md#verify-a-data-directory
 
   - interval: 1m
     input_series:
@@ -302,7 +302,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a}
             exp_annotations:
               summary: Member a has found damage in its log or its store.
-              runbook: docs/recovery.md#a-damaged-log
+              runbook: docs/operate/recovery.md#a-damaged-log
 
   - interval: 1m
     input_series:
@@ -316,7 +316,7 @@ tests:
           - exp_labels: {severity: critical, job: jangada, instance: a}
             exp_annotations:
               summary: Member a has raised the CORRUPT alarm.
-              runbook: docs/recovery.md#stores-that-differ
+              runbook: docs/operate/recovery.md#stores-that-differ
       - {alertname: JangadaStoreDiffers, eval_time: 25m, exp_alerts: []}
 
   - interval: 1m
@@ -333,7 +333,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a, use: server, subject: CN=a}
             exp_annotations:
               summary: The server certificate CN=a of member a expires within two weeks.
-              runbook: docs/monitoring.md#alerts
+              runbook: docs/operate/monitoring.md#alerts
 
   - interval: 1m
     input_series:
@@ -349,7 +349,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada}
             exp_annotations:
               summary: The continuous backup of jangada is behind or failing.
-              runbook: docs/continuous-backup.md#when-the-target-fails
+              runbook: docs/operate/continuous-backup.md#when-the-target-fails
 
   - interval: 1m
     input_series:
@@ -365,7 +365,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada}
             exp_annotations:
               summary: The continuous backup of jangada is behind or failing.
-              runbook: docs/continuous-backup.md#when-the-target-fails
+              runbook: docs/operate/continuous-backup.md#when-the-target-fails
 
   - interval: 1m
     input_series:
@@ -381,7 +381,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada}
             exp_annotations:
               summary: The continuous backup of jangada is behind or failing.
-              runbook: docs/continuous-backup.md#when-the-target-fails
+              runbook: docs/operate/continuous-backup.md#when-the-target-fails
 
   - interval: 1m
     input_series:
@@ -395,7 +395,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada}
             exp_annotations:
               summary: The continuous backup of jangada has a damaged file.
-              runbook: docs/continuous-backup.md#when-a-file-is-damaged
+              runbook: docs/operate/continuous-backup.md#when-a-file-is-damaged
 
   - interval: 1m
     input_series:
@@ -409,7 +409,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada}
             exp_annotations:
               summary: The continuous backup of jangada is overdue for verification.
-              runbook: docs/continuous-backup.md#when-a-file-is-damaged
+              runbook: docs/operate/continuous-backup.md#when-a-file-is-damaged
 
   - interval: 30s
     input_series:
@@ -425,7 +425,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada, instance: a, stage: disk}
             exp_annotations:
               summary: Member a makes no progress in the stage disk. Stop no other member.
-              runbook: docs/monitoring.md#a-stalled-member
+              runbook: docs/operate/monitoring.md#a-stalled-member
 
   - interval: 1m
     input_series:
@@ -441,7 +441,7 @@ tests:
           - exp_labels: {severity: warning, job: jangada}
             exp_annotations:
               summary: The standby jangada is more than a minute behind its source.
-              runbook: docs/standby.md#if-it-falls-behind
+              runbook: docs/operate/standby.md#if-it-falls-behind
 
   - interval: 1m
     input_series:
@@ -457,7 +457,7 @@ tests:
           - exp_labels: {severity: critical, job: jangada}
             exp_annotations:
               summary: The standby jangada has stopped following its source.
-              runbook: docs/standby.md#if-it-has-stopped
+              runbook: docs/operate/standby.md#if-it-has-stopped
 
   # The backup's alerts are silent until a standby is promoted.
   - interval: 1m
@@ -482,4 +482,4 @@ tests:
           - exp_labels: {severity: warning, job: jangada}
             exp_annotations:
               summary: The continuous backup of jangada is behind or failing.
-              runbook: docs/continuous-backup.md#when-the-target-fails
+              runbook: docs/operate/continuous-backup.md#when-the-target-fails

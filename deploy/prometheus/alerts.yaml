@@ -10,7 +10,7 @@ groups:
           severity: warning
         annotations:
           summary: Prometheus has no target whose job name contains "jangada".
-          runbook: docs/monitoring.md#monitoring
+          runbook: docs/operate/monitoring.md#monitoring
 
       - alert: JangadaMemberDown
         expr: up{job=~".*jangada.*"} == 0
@@ -19,7 +19,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} does not respond.
-          runbook: docs/members.md#replace-a-member
+          runbook: docs/operate/members.md#replace-a-member
 
       - alert: JangadaClusterDown
         expr: max by (job) (up{job=~".*jangada.*"}) == 0
@@ -28,7 +28,7 @@ groups:
           severity: critical
         annotations:
           summary: No member of {{ $labels.job }} responds.
-          runbook: docs/recovery.md#failure-modes
+          runbook: docs/operate/recovery.md#failure-modes
 
       - alert: JangadaNoLeader
         expr: max by (job) (etcd_server_has_leader{job=~".*jangada.*"}) == 0
@@ -37,7 +37,7 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.job }} has no leader, so writes and linearizable reads fail.'
-          runbook: docs/recovery.md#recover-from-a-lost-quorum
+          runbook: docs/operate/recovery.md#recover-from-a-lost-quorum
 
       - alert: JangadaMemberWithoutLeader
         expr: >-
@@ -48,7 +48,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} knows no leader, although other members do.
-          runbook: docs/recovery.md#failure-modes
+          runbook: docs/operate/recovery.md#failure-modes
 
       - alert: JangadaMemberStalled
         # A stage that stalls again and again is not seen by every scrape.
@@ -58,7 +58,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} makes no progress in the stage {{ $labels.stage }}. Stop no other member.
-          runbook: docs/monitoring.md#a-stalled-member
+          runbook: docs/operate/monitoring.md#a-stalled-member
 
       - alert: JangadaPeerUnreachable
         expr: min by (job, Remote) (etcd_network_active_peers{job=~".*jangada.*"}) == 0
@@ -67,7 +67,7 @@ groups:
           severity: warning
         annotations:
           summary: A member of {{ $labels.job }} has no connection to member {{ $labels.Remote }}.
-          runbook: docs/recovery.md#failure-modes
+          runbook: docs/operate/recovery.md#failure-modes
 
       - alert: JangadaMemberRestarting
         expr: changes(process_start_time_seconds{job=~".*jangada.*"}[30m]) > 3
@@ -75,7 +75,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} has restarted more than three times in 30 minutes.
-          runbook: docs/recovery.md#failure-modes
+          runbook: docs/operate/recovery.md#failure-modes
 
       - alert: JangadaFrequentElections
         expr: max by (job) (increase(etcd_server_leader_changes_seen_total{job=~".*jangada.*"}[15m])) > 4
@@ -83,7 +83,7 @@ groups:
           severity: warning
         annotations:
           summary: The leader of {{ $labels.job }} has changed more than four times in 15 minutes.
-          runbook: docs/recovery.md#failure-modes
+          runbook: docs/operate/recovery.md#failure-modes
 
       - alert: JangadaMixedVersions
         expr: count by (job) (count by (job, version) (jangada_build_info{job=~".*jangada.*"})) > 1
@@ -92,7 +92,7 @@ groups:
           severity: warning
         annotations:
           summary: The members of {{ $labels.job }} have run different versions for six hours.
-          runbook: docs/members.md#restart-a-member
+          runbook: docs/operate/members.md#restart-a-member
 
       - alert: JangadaStoreNearQuota
         expr: >-
@@ -103,7 +103,7 @@ groups:
           severity: warning
         annotations:
           summary: The store of member {{ $labels.instance }} takes {{ $value | humanizePercentage }} of its quota.
-          runbook: docs/limits.md#the-store-has-reached-its-quota
+          runbook: docs/operate/limits.md#the-store-has-reached-its-quota
 
       - alert: JangadaStoreFull
         expr: >-
@@ -114,7 +114,7 @@ groups:
           severity: critical
         annotations:
           summary: 'Member {{ $labels.instance }} rejects writes or is about to: its store takes {{ $value | humanizePercentage }} of the quota.'
-          runbook: docs/limits.md#the-store-has-reached-its-quota
+          runbook: docs/operate/limits.md#the-store-has-reached-its-quota
 
       - alert: JangadaSlowDisk
         expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~".*jangada.*"}[5m])) > 0.1
@@ -123,7 +123,7 @@ groups:
           severity: warning
         annotations:
           summary: More than 1% of the fsyncs of member {{ $labels.instance }} take over 100 ms.
-          runbook: docs/recovery.md#failure-modes
+          runbook: docs/operate/recovery.md#failure-modes
 
       - alert: JangadaOverloaded
         expr: rate(jangada_calls_refused_total{job=~".*jangada.*"}[5m]) > 0
@@ -132,7 +132,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} keeps rejecting calls because it is overloaded.
-          runbook: docs/limits.md#overload
+          runbook: docs/operate/limits.md#overload
 
       - alert: JangadaWritesFailing
         expr: rate(etcd_server_proposals_failed_total{job=~".*jangada.*"}[5m]) > 0
@@ -141,7 +141,7 @@ groups:
           severity: warning
         annotations:
           summary: Writes through member {{ $labels.instance }} keep being rejected or timing out.
-          runbook: docs/limits.md#space-and-load
+          runbook: docs/operate/limits.md#space-and-load
 
       - alert: JangadaLongGarbageCollections
         expr: sum without (gc) (rate(jvm_gc_collection_seconds_sum{job=~".*jangada.*"}[5m])) > 0.1
@@ -150,7 +150,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} spends more than 10% of its time in garbage collection.
-          runbook: docs/recovery.md#failure-modes
+          runbook: docs/operate/recovery.md#failure-modes
 
       - alert: JangadaSnapshotCorrupt
         expr: increase(jangada_snapshots_damaged_total{job=~".*jangada.*"}[1h]) > 0
@@ -158,7 +158,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} has found a corrupt snapshot on its disk.
-          runbook: docs/recovery.md#verify-a-data-directory
+          runbook: docs/operate/recovery.md#verify-a-data-directory
 
       # Damage that a member finds at its start is already counted in its first sample.
       - alert: JangadaStorageDamaged
@@ -170,7 +170,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.instance }} has found damage in its log or its store.
-          runbook: docs/recovery.md#a-damaged-log
+          runbook: docs/operate/recovery.md#a-damaged-log
 
       - alert: JangadaStoreDiffers
         expr: max_over_time(jangada_corrupt_alarm{job=~".*jangada.*"}[15m]) > 0
@@ -178,7 +178,7 @@ groups:
           severity: critical
         annotations:
           summary: Member {{ $labels.instance }} has raised the CORRUPT alarm.
-          runbook: docs/recovery.md#stores-that-differ
+          runbook: docs/operate/recovery.md#stores-that-differ
 
       - alert: JangadaCertificateExpiring
         expr: >-
@@ -188,7 +188,7 @@ groups:
           severity: warning
         annotations:
           summary: The {{ $labels.use }} certificate {{ $labels.subject }} of member {{ $labels.instance }} expires within two weeks.
-          runbook: docs/monitoring.md#alerts
+          runbook: docs/operate/monitoring.md#alerts
 
       # Only the member that uploads reports a lag or a failure, and that member changes.
       # A standby pauses its continuous backup until it is promoted.
@@ -203,7 +203,7 @@ groups:
           severity: warning
         annotations:
           summary: The continuous backup of {{ $labels.job }} is behind or failing.
-          runbook: docs/continuous-backup.md#when-the-target-fails
+          runbook: docs/operate/continuous-backup.md#when-the-target-fails
 
       - alert: JangadaBackupDamaged
         expr: >-
@@ -214,7 +214,7 @@ groups:
           severity: warning
         annotations:
           summary: The continuous backup of {{ $labels.job }} has a damaged file.
-          runbook: docs/continuous-backup.md#when-a-file-is-damaged
+          runbook: docs/operate/continuous-backup.md#when-a-file-is-damaged
 
       - alert: JangadaBackupUnverified
         expr: >-
@@ -225,7 +225,7 @@ groups:
           severity: warning
         annotations:
           summary: The continuous backup of {{ $labels.job }} is overdue for verification.
-          runbook: docs/continuous-backup.md#when-a-file-is-damaged
+          runbook: docs/operate/continuous-backup.md#when-a-file-is-damaged
 
       - alert: JangadaStandbyBehind
         expr: max by (job) (jangada_standby_lag_seconds{job=~".*jangada.*"}) > 60
@@ -234,7 +234,7 @@ groups:
           severity: warning
         annotations:
           summary: The standby {{ $labels.job }} is more than a minute behind its source.
-          runbook: docs/standby.md#if-it-falls-behind
+          runbook: docs/operate/standby.md#if-it-falls-behind
 
       - alert: JangadaStandbyStopped
         expr: max by (job) (jangada_standby_state{job=~".*jangada.*", state="stopped"}) == 1
@@ -243,4 +243,4 @@ groups:
           severity: critical
         annotations:
           summary: The standby {{ $labels.job }} has stopped following its source.
-          runbook: docs/standby.md#if-it-has-stopped
+          runbook: docs/operate/standby.md#if-it-has-stopped

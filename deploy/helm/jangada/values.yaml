@@ -1,4 +1,4 @@
-# docs/containers.md describes the chart. values.schema.json rejects unknown keys and invalid values.
+# docs/operate/containers.md describes the chart. values.schema.json rejects unknown keys and invalid values.
 
 image:
   # Required: the repository to which you pushed the image, such as registry.example.com/jangada. It is in no public registry.
@@ -43,7 +43,7 @@ resources:
   limits:
     memory: 1Gi
 
-# Each member's volume. Kubernetes refuses to change these; docs/containers.md has the steps for growing a volume.
+# Each member's volume. Kubernetes refuses to change these; docs/operate/containers.md has the steps for growing a volume.
 persistence:
   size: 8Gi
   # The default is the cluster's default class.

@@ -1,4 +1,4 @@
-// Takes a screenshot of every view, light and dark, wide and narrow, into web/target/screenshots, and renews docs/console.png.
+// Takes a screenshot of every view, light and dark, wide and narrow, into web/target/screenshots, and renews docs/operate/console.png.
 // Build first, then run in web/: node e2e/console/screenshots.js
 import { setTimeout } from 'node:timers/promises';
 import { chromium, expect } from '@playwright/test';
@@ -43,7 +43,7 @@ try {
   const load = generateLoad(member, stopLoad.signal);
   await open(page, member);
   await setTimeout(LOAD_SECONDS * 1000);
-  await page.screenshot({ path: '../docs/console.png', fullPage: true });
+  await page.screenshot({ path: '../docs/operate/console.png', fullPage: true });
   stopLoad.abort();
   await load;
   await capture('cluster');

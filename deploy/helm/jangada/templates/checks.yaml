@@ -63,7 +63,7 @@
 {{- $advice := printf "If the volume has never worked under that name, run: kubectl -n %s annotate pvc data-%s-0 jangada.io/initial-cluster-" .Release.Namespace $name -}}
 {{- with $set.spec -}}
 {{- $claim = .volumeClaimTemplates | default list | first | default dict -}}
-{{- $advice = "For a domain that was wrong from the start, see docs/kubernetes-recovery.md" -}}
+{{- $advice = "For a domain that was wrong from the start, see docs/operate/kubernetes-recovery.md" -}}
 {{- end -}}
 {{- $wanted := include "jangada.initialCluster" (list . 1) -}}
 {{- $founded := dig "metadata" "annotations" "jangada.io/initial-cluster" $wanted $claim | splitList "," | first -}}

@@ -7,7 +7,7 @@
  * {@link io.jangada.embedded.RaftSession} retries commands and applies each exactly once, and a
  * {@link io.jangada.embedded.RaftListener} learns of changes of leadership and membership.
  *
- * <p>{@code docs/library.md} is the guide.
+ * <p>{@code docs/develop/library.md} is the guide.
  */
 @NullMarked
 package io.jangada.embedded;

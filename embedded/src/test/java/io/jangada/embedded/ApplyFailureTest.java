@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Follows "An exception in apply" in docs/embedded-operations.md. */
+/** Follows "An exception in apply" in docs/operate/embedded-operations.md. */
 @Tag("long")
 final class ApplyFailureTest extends ClusterTestBase {
     private static final Bytes BAD_COMMAND = Bytes.utf8("five");

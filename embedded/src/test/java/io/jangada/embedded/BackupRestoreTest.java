@@ -57,7 +57,7 @@ final class BackupRestoreTest extends ClusterTestBase {
                                         instanceof RaftOutcome.Rejected<Long> rejected
                                 && rejected.reason() == FailureReason.SESSION_EXPIRED);
 
-        // "Replace a member" in docs/embedded-operations.md.
+        // "Replace a member" in docs/operate/embedded-operations.md.
         cluster.stop(3);
         cluster.node(1).removeMember(3).join();
         var added = cluster.node(1).addMember(4, cluster.address(3));

@@ -199,7 +199,7 @@ class GuideTest extends ClusterTestBase {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"README.md", "docs/library.md"})
+    @ValueSource(strings = {"README.md", "docs/develop/library.md"})
     void pageShowsThisCode(String page) throws IOException {
         Path repository = Path.of("..");
         String source =
@@ -237,7 +237,8 @@ class GuideTest extends ClusterTestBase {
 
         assertThat(
                         JAVA_BLOCK
-                                .matcher(Files.readString(Path.of("../docs/raft-client.md")))
+                                .matcher(
+                                        Files.readString(Path.of("../docs/develop/raft-client.md")))
                                 .results())
                 .isNotEmpty()
                 .allSatisfy(block -> assertThat(shown).contains(normalize(block.group(1))));

@@ -62,7 +62,7 @@ class HostClusterTest extends HostTestBase {
                         .replaceAll("\\s", "");
         assertThat(
                         Pattern.compile("(?s)```java(.*?)```")
-                                .matcher(Files.readString(Path.of("../docs/groups.md")))
+                                .matcher(Files.readString(Path.of("../docs/develop/groups.md")))
                                 .results())
                 .isNotEmpty()
                 .allSatisfy(block ->

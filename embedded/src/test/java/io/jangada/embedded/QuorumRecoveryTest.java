@@ -25,7 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/** Follows "Recover from a lost quorum" in docs/embedded-operations.md. */
+/** Follows "Recover from a lost quorum" in docs/operate/embedded-operations.md. */
 @Tag("long")
 final class QuorumRecoveryTest extends ClusterTestBase {
 

@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Follows the runbooks of docs/embedded-operations.md in turn, on clusters of each origin. */
+/**
+ * Follows the runbooks of docs/operate/embedded-operations.md in turn, on clusters of each origin.
+ */
 @Tag("long")
 final class RunbooksTest extends ClusterTestBase {
     private static final long SUM = 5;

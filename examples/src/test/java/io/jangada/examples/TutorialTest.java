@@ -27,7 +27,7 @@ class TutorialTest {
             }
         }
 
-        assertThat(matches(Path.of("../docs/tutorial.md"), "(?s)```java\\n(.*?)```"))
+        assertThat(matches(Path.of("../docs/develop/tutorial.md"), "(?s)```java\\n(.*?)```"))
                 .isNotEmpty()
                 .filteredOn(block -> sources.indexOf(withoutSpace(block)) < 0)
                 .as("code blocks that are not in the project")

@@ -390,11 +390,12 @@ class RaftMetricsTest {
         change(leader.members().withLearner(TWO));
         bind(leader, registry);
         Path repository = Path.of("").toAbsolutePath();
-        while (!Files.exists(repository.resolve("docs/embedded-operations.md"))) {
+        while (!Files.exists(repository.resolve("docs/operate/embedded-operations.md"))) {
             repository = Objects.requireNonNull(repository.getParent());
         }
         List<String> table =
-                Files.readAllLines(repository.resolve("docs/embedded-operations.md")).stream()
+                Files.readAllLines(repository.resolve("docs/operate/embedded-operations.md"))
+                        .stream()
                         .filter(line -> line.matches("\\| `jangada\\.[a-z.]+` \\|.*"))
                         .toList();
 

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs the first example of docs/node.md, and checks that the page shows this code. */
+/** Runs the first example of docs/develop/node.md, and checks that the page shows this code. */
 class CounterExampleTest {
     // Example: begin
     static class Counter implements StateMachine<Long> {
@@ -57,7 +57,7 @@ class CounterExampleTest {
         String example =
                 source.split("// Example: begin\n", 2)[1].split("    // Example: end", 2)[0];
 
-        assertThat(Files.readString(Path.of("../docs/node.md")))
+        assertThat(Files.readString(Path.of("../docs/develop/node.md")))
                 .contains(example.stripTrailing().stripIndent());
     }
 }

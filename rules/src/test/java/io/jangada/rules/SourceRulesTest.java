@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -61,10 +63,24 @@ final class SourceRulesTest {
                 && (parts.length == 1 || TextRules.hasAnchor(SourceTree.read(file), parts[1]));
     }
 
+    /** A message or an alert that names a page is read in an emergency. */
+    @Test
+    void pagesThatTheProductNamesExist() {
+        Pattern page = Pattern.compile("docs/[a-z/-]+\\.md(#[a-z0-9-]+)?");
+        assertThat(
+                        SourceTree.files(ROOT).stream()
+                                .filter(path -> path.matches(".*/src/main/.*|(deploy|dist)/.*"))
+                                .map(path -> SourceTree.read(ROOT.resolve(path)))
+                                .flatMap(text -> page.matcher(text).results())
+                                .map(MatchResult::group))
+                .contains("docs/operate/recovery.md#failure-modes")
+                .allMatch(target -> exists(ROOT.resolve("README.md"), target));
+    }
+
     @Test
     void followsALinkToItsHeading() {
         Path readme = ROOT.resolve("README.md");
-        assertThat(exists(readme, "docs/rules.md#i-invariants")).isTrue();
+        assertThat(exists(readme, "docs/reference/rules.md#i-invariants")).isTrue();
         assertThat(exists(readme, "#i-invariants")).isFalse();
     }
 

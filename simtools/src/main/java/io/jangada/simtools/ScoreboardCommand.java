@@ -28,7 +28,7 @@ import java.util.function.Supplier;
         name = "scoreboard",
         mixinStandardHelpOptions = true,
         description = {
-            "Runs simulated rows of the fault scoreboard, docs/scoreboard.md.",
+            "Runs simulated rows of the fault scoreboard, docs/reference/scoreboard.md.",
             "   1  power cuts at every log write     14  corruption of every stored byte",
             "   2  corrupt entries in a cluster      15  wiped and rolled-back disks",
             "   3  corrupt entries, lagging members  16  lost and duplicated messages",

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * also runs with real processes has a second line, such as {@code 9P}.
  */
 final class ScoreboardPage {
-    static final String FILE = "docs/scoreboard.md";
+    static final String FILE = "docs/reference/scoreboard.md";
     static final String NOT_MEASURED = "not measured";
     static final String NOT_RUN = "not run";
 

@@ -197,8 +197,8 @@ final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--write",
             description =
-                    "Write the results to docs/scoreboard.md. With --mutants, start at the first"
-                            + " seed instead of each mutant's known killing seed.")
+                    "Write the results to docs/reference/scoreboard.md. With --mutants, start at"
+                            + " the first seed instead of each mutant's known killing seed.")
     boolean write;
 
     @Option(names = "--long", description = "Simulate ten minutes for each seed instead of one.")

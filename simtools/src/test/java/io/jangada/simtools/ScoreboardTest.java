@@ -34,7 +34,7 @@ final class ScoreboardTest {
     private static final int ROWS = 32;
 
     private static ScoreboardPage page() throws IOException {
-        return new ScoreboardPage(Files.readString(DOCS.resolve("scoreboard.md")));
+        return new ScoreboardPage(Files.readString(DOCS.resolve("reference/scoreboard.md")));
     }
 
     /** Returns the stored results by file name, which is the row's name on the page. */
@@ -79,7 +79,7 @@ final class ScoreboardTest {
     @Test
     void everyFigureAndFileBelongsToAMetric() throws IOException {
         List<String> shown =
-                Files.readString(DOCS.resolve("scoreboard.md"))
+                Files.readString(DOCS.resolve("reference/scoreboard.md"))
                         .lines()
                         .filter(line ->
                                 line.startsWith("- ")
@@ -101,7 +101,7 @@ final class ScoreboardTest {
 
     @Test
     void writesMeasurementToFileAndPage(@TempDir Path root) throws IOException {
-        Files.createDirectories(root.resolve("docs"));
+        Files.createDirectories(root.resolve("docs/reference"));
         Path file = root.resolve(ScoreboardPage.FILE);
         Files.writeString(
                 file, "- " + TestQualityMetric.MUTANTS.label() + ": not yet\n- other: not yet\n");
@@ -213,15 +213,15 @@ final class ScoreboardTest {
 
     @Test
     void writesRowResultToFileAndPage(@TempDir Path root) throws IOException {
-        Files.createDirectories(root.resolve("docs"));
+        Files.createDirectories(root.resolve("docs/reference"));
         Files.writeString(
-                root.resolve("docs/scoreboard.md"),
+                root.resolve("docs/reference/scoreboard.md"),
                 "| 1 | not run | a | b | not yet | `c` |\n| 11 | not run | a | b | not yet | |\n");
         RowResult score =
                 new RowResult(1, "t", "c", "d", "e", true, 0, 1.5, new TreeMap<>(Map.of("x", 7L)));
         score.write(root, "1", "7 $1");
         ScoreboardPage page =
-                new ScoreboardPage(Files.readString(root.resolve("docs/scoreboard.md")));
+                new ScoreboardPage(Files.readString(root.resolve("docs/reference/scoreboard.md")));
         assertThat(page.figures("1")).isEqualTo("7 $1");
         assertThat(page.result("1")).isEqualTo("pass");
         assertThat(page.command("1")).isEqualTo("`c`");
@@ -232,7 +232,7 @@ final class ScoreboardTest {
 
     @Test
     void publishesRealProcessRowOnlyWhenRootIsSet(@TempDir Path root) throws IOException {
-        Files.createDirectories(root.resolve("docs"));
+        Files.createDirectories(root.resolve("docs/reference"));
         Path file = root.resolve(ScoreboardPage.FILE);
         Files.writeString(file, "| 27 | not run | a | b | not yet | `c` |\n");
         Map<String, Long> counts =

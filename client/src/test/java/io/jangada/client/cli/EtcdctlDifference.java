@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * One known difference between the output of our command line and that of etcdctl 3.4, with the
- * functions that normalize both sides so that they can be compared. {@code docs/cli.md} lists the
- * same titles.
+ * functions that normalize both sides so that they can be compared. {@code docs/reference/cli.md}
+ * lists the same titles.
  *
  * @param title the wording in the manual
  * @param appliesTo selects the command lines that are affected

@@ -171,7 +171,8 @@ final class EtcdctlTest {
     @Test
     void everyDifferenceIsInTheManual() throws Exception {
         assertThat(EtcdctlDifference.ALL).hasSizeGreaterThan(5);
-        String manual = Files.readString(Path.of("..", "docs", "cli.md")).replace("`", "");
+        String manual =
+                Files.readString(Path.of("..", "docs", "reference", "cli.md")).replace("`", "");
         assertThat(EtcdctlDifference.ALL)
                 .allSatisfy(difference ->
                         assertThat(manual.replaceAll("\\s+", " ")).contains(difference.title()));

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Moves a Kubernetes cluster from etcd to three members by a snapshot, as docs/migration.md
+ * Moves a Kubernetes cluster from etcd to three members by a snapshot, as docs/start/migration.md
  * describes.
  */
 @Tag("slow")

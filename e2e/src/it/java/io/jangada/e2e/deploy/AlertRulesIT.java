@@ -31,7 +31,8 @@ final class AlertRulesIT {
     @Test
     void eachHasSilentAndFiringTestAndSectionInManual() throws IOException {
         String tests = Files.readString(TESTS);
-        String manual = Files.readString(DeployFiles.ROOT.resolveSibling("docs/monitoring.md"));
+        String manual =
+                Files.readString(DeployFiles.ROOT.resolveSibling("docs/operate/monitoring.md"));
         assertThat(AlertRule.all())
                 .isNotEmpty()
                 .allSatisfy(rule -> {

@@ -478,7 +478,7 @@ final class HelmChartIT {
         assertThat(kubelet.passes(pod, "readinessProbe")).isFalse();
     }
 
-    /** Creates the certificates and the Secrets as docs/containers.md says. */
+    /** Creates the certificates and the Secrets as docs/operate/containers.md says. */
     private void createTlsSecrets(LocalKubelet kubelet) {
         String hosts =
                 "jangada.%1$s.svc,jangada.%1$s.svc.cluster.local,*.jangada-members.%1$s.svc.cluster.local"

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 
 /**
  * Tests how files are created, fsynced, locked and identified, by the rules of {@code
- * docs/rules.md}.
+ * docs/reference/rules.md}.
  */
 final class DiskRulesTest {
     private static final String SEGMENT = "segment-0000000000000001";

@@ -34,7 +34,7 @@ record RecoveryAdvice(String atNextStart, String action) {
                         ? "restore a backup, or run: jangada repair " + directory
                         : "run \"jangada member remove\", then add the member again with an empty"
                                 + " data directory; if a majority is gone for good, see \"Recover"
-                                + " from a lost quorum\" in docs/recovery.md";
+                                + " from a lost quorum\" in docs/operate/recovery.md";
         return new RecoveryAdvice(
                 finding.effect() == Finding.Effect.REFUSED
                         ? "the server will refuse to start"

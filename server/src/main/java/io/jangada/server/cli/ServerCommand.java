@@ -153,7 +153,8 @@ public final class ServerCommand implements Callable<Integer> {
         }
         System.out.println();
         System.out.println(
-                "etcd's other flags are accepted and have no effect; see docs/configuration.md.");
+                "etcd's other flags are accepted and have no effect; see"
+                        + " docs/reference/configuration.md.");
     }
 
     @SuppressWarnings("SystemOut")

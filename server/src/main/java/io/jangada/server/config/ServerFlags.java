@@ -28,7 +28,7 @@ import java.util.List;
 /**
  * Declares each supported flag: its name, type, bounds, default and help. The command line, the
  * {@code ETCD_*} variables, the keys of the configuration file, {@code server --help} and
- * docs/configuration.md all follow from these declarations.
+ * docs/reference/configuration.md all follow from these declarations.
  */
 public final class ServerFlags {
     private static final String CLIENT_URL = "http://localhost:2379";

@@ -20,10 +20,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Generates the flag reference in docs/configuration.md, and checks that it is current and true.
+ * Generates the flag reference in docs/reference/configuration.md, and checks that it is current
+ * and true.
  */
 final class ConfigurationPageTest {
-    private static final Path PAGE = Path.of("../docs/configuration.md");
+    private static final Path PAGE = Path.of("../docs/reference/configuration.md");
     private static final String UPDATE_PROPERTY = "jangada.updateConfigurationPage";
     private static final String MARKER =
             "<!-- Everything below is generated from ServerFlags.java by ConfigurationPageTest."
@@ -48,8 +49,8 @@ final class ConfigurationPageTest {
         }
         assertThat(Files.readString(PAGE))
                 .as(
-                        "docs/configuration.md is out of date; regenerate it with: mvn -pl server"
-                                + " -am package -Dtest=ConfigurationPageTest"
+                        "docs/reference/configuration.md is out of date; regenerate it with: mvn"
+                                + " -pl server -am package -Dtest=ConfigurationPageTest"
                                 + " -Dsurefire.failIfNoSpecifiedTests=false -D%s=true",
                         UPDATE_PROPERTY)
                 .isEqualTo(expected);

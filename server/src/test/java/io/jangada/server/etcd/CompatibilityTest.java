@@ -68,7 +68,7 @@ public final class CompatibilityTest {
             }
         }
         Set<String> listed = new TreeSet<>();
-        for (List<String> row : rows("compatibility.md", "Calls")) {
+        for (List<String> row : rows("reference/compatibility.md", "Calls")) {
             for (String method : all(row.get(1), CODE)) {
                 listed.add(row.getFirst().replace("`", "") + "." + method);
             }
@@ -94,14 +94,14 @@ public final class CompatibilityTest {
     }
 
     private static Set<String> listedMetrics() throws IOException {
-        Set<String> metrics = firstColumn("compatibility.md", "Metrics");
-        metrics.addAll(firstColumn("monitoring.md", "Metrics"));
+        Set<String> metrics = firstColumn("reference/compatibility.md", "Metrics");
+        metrics.addAll(firstColumn("operate/monitoring.md", "Metrics"));
         return metrics;
     }
 
     @Test
     void servesEveryListedPath(@TempDir Path directory) throws Exception {
-        Set<String> paths = firstColumn("compatibility.md", "HTTP paths");
+        Set<String> paths = firstColumn("reference/compatibility.md", "HTTP paths");
         assertThat(paths).contains("/health", "/livez", "/readyz", "/metrics", "/version", "/v3/");
         try (TestMember member = TestMember.start(directory)) {
             for (String path : paths) {

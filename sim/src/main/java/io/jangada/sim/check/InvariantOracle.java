@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * <p>Internal to Jangada: not part of the simulator's API for embedders.
  */
 public final class InvariantOracle {
-    /** An invariant with its id in {@code docs/rules.md}. */
+    /** An invariant with its id in {@code docs/reference/rules.md}. */
     private record Rule(String id, Invariant invariant) {}
 
     private final ClusterHistory history = new ClusterHistory();

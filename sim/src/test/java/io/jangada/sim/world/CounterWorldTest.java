@@ -22,7 +22,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 
-/** The example of docs/simulation.md: simulates a user's state machine, clients and invariants. */
+/**
+ * The example of docs/develop/simulation.md: simulates a user's state machine, clients and
+ * invariants.
+ */
 final class CounterWorldTest {
     private static final long MINUTE = 60_000_000_000L;
 

@@ -27,7 +27,10 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Compares a target with the histories that were written to it: BK1 to BK3 of docs/rules.md. */
+/**
+ * Compares a target with the histories that were written to it: BK1 to BK3 of
+ * docs/reference/rules.md.
+ */
 public final class BackupOracle {
     private static final Pattern MOMENT =
             Pattern.compile("(\\d{19})-r\\d+-t(\\d+)-\\p{XDigit}+\\.(db|log)$");

@@ -1,6 +1,9 @@
 package io.jangada.simtools.backup;
 
-/** A broken check of docs/rules.md. It is an error, so that the uploader does not catch it. */
+/**
+ * A broken check of docs/reference/rules.md. It is an error, so that the uploader does not catch
+ * it.
+ */
 public final class BackupViolation extends AssertionError {
     private static final long serialVersionUID = 1;
 

@@ -20,7 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
-/** Knows each group's members and acknowledged commands, and checks GL2 to GL4 of docs/rules.md. */
+/**
+ * Knows each group's members and acknowledged commands, and checks GL2 to GL4 of
+ * docs/reference/rules.md.
+ */
 final class GroupOracle {
     /** Leaves the fifth survey of a stale replica time to end. */
     private static final Duration SETTLE_TIME_MAX = Duration.ofSeconds(90);

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.function.Predicate;
 
-/** The safety invariants of docs/rules.md over a whole cluster state, however that was reached. */
+/**
+ * The safety invariants of docs/reference/rules.md over a whole cluster state, however that was
+ * reached.
+ */
 public enum StateInvariant {
     I1,
     I10,

@@ -128,7 +128,7 @@ public final class HandshakeErrors {
                     new Kind(
                             "member (?<id>\\p{XDigit}+) is too (?:old|new): .*",
                             "$0",
-                            wording -> "see docs/upgrade.md"),
+                            wording -> "see docs/operate/upgrade.md"),
                     new Kind(
                             "member (?<id>\\p{XDigit}+) was removed from the cluster.*",
                             "the peer reports that this member was removed from the cluster",
