@@ -77,6 +77,7 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
      */
     private void health(HttpExchange exchange, RequestTarget target) {
         Readiness state = replica.readiness().current();
+        String missingCopy = replica.standby().missingCopy();
         if (replica.isCorrupt() && !target.parameter("exclude").contains("CORRUPT")) {
             respondHealth(exchange, "ALARM CORRUPT");
         } else if (replica.isFull() && !target.parameter("exclude").contains("NOSPACE")) {
@@ -87,6 +88,8 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
             respondHealth(exchange, "RAFT NO LEADER");
         } else if (!isReadyBesidesAlarm(state)) {
             respondHealth(exchange, "NOT READY: " + ReadinessText.describe(state));
+        } else if (missingCopy != null) {
+            respondHealth(exchange, "NOT READY: " + missingCopy);
         } else {
             afterRead(readError ->
                     respondHealth(exchange, readError == null ? "" : "RANGE ERROR:" + readError));
@@ -182,7 +185,10 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
             case SERIALIZABLE_READ -> {
                 Readiness state = replica.readiness().current();
                 boolean served = isReadyBesidesAlarm(state) || replica.readiness().admitsCalls();
-                yield served || !probe.equals(READYZ) ? null : ReadinessText.describe(state);
+                if (!probe.equals(READYZ)) {
+                    yield null;
+                }
+                yield served ? replica.standby().missingCopy() : ReadinessText.describe(state);
             }
             case DATA_CORRUPTION -> replica.isCorrupt() ? "alarm activated: CORRUPT" : null;
             case NON_LEARNER ->

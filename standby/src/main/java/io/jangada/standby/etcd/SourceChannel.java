@@ -189,6 +189,9 @@ final class SourceChannel implements AutoCloseable {
         if (failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return failed("no response within " + CALL_TIMEOUT.toSeconds() + " s");
         }
+        if (text.startsWith("Received unexpected EOS")) {
+            return failed("the source has ended a stream, as it does when it stops");
+        }
         Throwable cause = failure.getCause();
         return failed(
                 cause == null ? text : ExceptionMessages.describe(ExceptionMessages.root(cause)));

@@ -211,7 +211,7 @@ public final class SourceFollower implements Part, AutoCloseable {
             switch (state.phase()) {
                 case NONE -> {}
                 case FOLLOWING ->
-                        LOG.log(Level.INFO, "this cluster is a standby of " + state.source());
+                        LOG.log(Level.INFO, "this cluster became a standby of " + state.source());
                 case STOPPED ->
                         LOG.log(
                                 Level.ERROR,

@@ -12,6 +12,7 @@ import io.jangada.api.jangadapb.StandbyVerifyRequest;
 import io.jangada.api.jangadapb.StandbyVerifyResponse;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.server.etcd.rpc.RequestExecutor;
+import io.jangada.standby.follow.Verification;
 import io.jangada.standby.source.StandbyException;
 
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,9 @@ import java.util.concurrent.CompletableFuture;
 /** Serves {@code standby status}, {@code verify} and {@code promote}. */
 public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader)
         implements StandbyGrpc.AsyncService {
+    /** Each attempt goes to the source's next endpoint, at the standby's newest revision. */
+    private static final int VERIFY_ATTEMPTS = 3;
+
     @Override
     public void status(StandbyStatusRequest request, StreamObserver<StandbyStatusResponse> out) {
         respond(leader.status(), out, "cannot read the status", "");
@@ -27,10 +31,7 @@ public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader
     @Override
     public void verify(StandbyVerifyRequest request, StreamObserver<StandbyVerifyResponse> out) {
         CompletableFuture<StandbyVerifyResponse> verified =
-                executor.replica()
-                        .standby()
-                        .follower()
-                        .verify()
+                verify(VERIFY_ATTEMPTS)
                         .thenApply(result ->
                                 StandbyVerifyResponse.newBuilder()
                                         .setRevision(result.revision())
@@ -38,6 +39,20 @@ public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader
                                         .setDifference(result.difference())
                                         .build());
         respond(verified, out, "cannot verify", "");
+    }
+
+    /** The last failure is a refusal, because a client would repeat others until its timeout. */
+    private CompletableFuture<Verification> verify(int attempts) {
+        return executor.replica()
+                .standby()
+                .follower()
+                .verify()
+                .exceptionallyCompose(thrown ->
+                        attempts > 1
+                                ? verify(attempts - 1)
+                                : CompletableFuture.failedFuture(
+                                        StandbyException.refused(
+                                                StandbyException.of(thrown).reason())));
     }
 
     @Override

@@ -69,11 +69,17 @@ public final class StandbyGate {
         if (LEASE_TIMER_CALLS.contains(method)) {
             throw refuseWrite();
         }
-        if (!machine.state().hasCopy() && STORE_CALLS.stream().anyMatch(method::startsWith)) {
-            throw Status.UNAVAILABLE
-                    .withDescription("jangada: this standby has no copy of " + source() + " yet")
-                    .asRuntimeException();
+        String missing = missingCopy();
+        if (missing != null && STORE_CALLS.stream().anyMatch(method::startsWith)) {
+            throw Status.UNAVAILABLE.withDescription("jangada: " + missing).asRuntimeException();
         }
+    }
+
+    /** Says why a standby cannot serve reads yet; null for any other cluster. */
+    public @Nullable String missingCopy() {
+        return isActive() && !machine.state().hasCopy()
+                ? "this standby has no copy of " + source() + " yet"
+                : null;
     }
 
     public StatusRuntimeException refuseWrite() {

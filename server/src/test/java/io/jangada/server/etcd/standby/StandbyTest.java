@@ -258,6 +258,8 @@ final class StandbyTest {
         try (TestMember standby = follow("127.0.0.1:" + port)) {
             assertThatThrownBy(() -> all(standby.channel(), true))
                     .hasMessageContaining("has no copy of");
+            assertThat(List.of(standby.body("/readyz"), standby.body("/health")))
+                    .allMatch(body -> body.contains("has no copy of"));
             try (EtcdProcess _ = EtcdProcess.start(directory("one"), port, peerPort)) {
                 awaitRevision(standby, put(source, "precious", 0));
             }
@@ -271,6 +273,9 @@ final class StandbyTest {
             }
             assertThatThrownBy(() -> all(standby.channel(), false))
                     .hasMessageContaining("cannot confirm a linearizable read");
+            assertThatThrownBy(() -> verify(standby))
+                    .hasMessageStartingWith("FAILED_PRECONDITION")
+                    .hasMessageContaining("Connection refused");
             assertThatThrownBy(() -> promote(standby, false)).hasMessageContaining("use --force");
             var watch = watch(standby.channel(), 3);
 
