@@ -71,7 +71,7 @@
     <skipTests>${skip.cores}</skipTests>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.37.1</protobuf.version>
     <!-- The generated code needs a runtime of at least this version, also in an application that pins its own. -->
