@@ -193,7 +193,9 @@ public final class ServerFlags {
                     .shownAs("%s, which is 256 MiB")
                     .help(
                             "Take a snapshot after this many bytes of log, even if --snapshot-count"
-                                    + " is not reached. Not in etcd.");
+                                    + " is not reached. From cluster version 2 on, a member takes"
+                                    + " one after 32 MiB at the latest, also by default. Not in"
+                                    + " etcd.");
     public static final Flag<Long> SNAPSHOT_CATCHUP_ENTRIES =
             LIMITS.flag(
                             "snapshot-catchup-entries",
