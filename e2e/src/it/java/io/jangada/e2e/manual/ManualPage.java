@@ -1,8 +1,8 @@
 package io.jangada.e2e.manual;
 
-import static java.util.stream.Collectors.joining;
-
 import static org.assertj.core.api.Assertions.assertThat;
+
+import static java.util.stream.Collectors.joining;
 
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.TestProcess;
@@ -35,7 +35,7 @@ import java.util.regex.Pattern;
  */
 final class ManualPage implements AutoCloseable {
     private static final Pattern HERE_DOCUMENT = Pattern.compile("<<'?([A-Z]+)'?");
-    private static final Pattern DEFAULT_PORT = Pattern.compile(":[23]?23(79|80)\\b");
+    private static final Pattern DEFAULT_PORT = Pattern.compile(":23(79|80)\\b");
 
     /** A command as the page shows it, and the heading under which it stands. */
     record Step(String heading, String command, String output) {}
