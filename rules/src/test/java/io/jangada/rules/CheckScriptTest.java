@@ -254,6 +254,29 @@ final class CheckScriptTest extends CheckScriptTestBase {
     }
 
     @Test
+    void siteAndReleasePartsReportTheirSuites() throws Exception {
+        sandbox.command("uname", "echo Linux x86_64");
+        sandbox.command("mkdocs", "");
+        sandbox.command("jq", "");
+        ScriptSandbox.script(sandbox.write("dist/test/run", ""), "echo \"tested $*.\"; exit 1");
+        assertFails(
+                sandbox.run("check", "--only", "site", "--only", "release"),
+                "tested site.",
+                "tested release.",
+                "FAILED: site release");
+    }
+
+    @Test
+    void workflowsPartReportsTheFindingsOfActionlint() throws Exception {
+        sandbox.write(".github/workflows/ci.yml", "");
+        sandbox.command("actionlint", "echo \"findings in $*\"; exit 1");
+        assertFails(
+                sandbox.run("check", "--only", "workflows"),
+                "findings in .github/workflows/ci.yml",
+                "FAILED: workflows");
+    }
+
+    @Test
     void librariesPartReportsItsSuite() throws Exception {
         ScriptSandbox.script(sandbox.write("dist/test/run", ""), "echo \"tested $*.\"; exit 1");
         assertFails(

@@ -82,6 +82,7 @@ abstract class CheckScriptTestBase {
                         "patroni",
                         "npm",
                         "shellcheck",
+                        "actionlint",
                         "kube-apiserver",
                         "kubectl",
                         "weed")) {
