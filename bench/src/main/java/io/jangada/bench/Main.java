@@ -44,10 +44,22 @@ public final class Main implements Callable<Integer> {
         CommandLine line = new CommandLine(new Main(Selections.DEFAULT).spec);
         Selections.SUBCOMMANDS.forEach(
                 each -> line.addSubcommand(each.name(), new Main(each).spec));
+        line.addSubcommand(new AllCommand());
         return line.setExecutionExceptionHandler((failed, command, _) -> {
             command.getErr().println("bench: " + failed.getMessage());
             return 1;
         });
+    }
+
+    /** Returns the settings of a command line, whose arguments are separated by spaces. */
+    static Settings settingsOf(String arguments) {
+        CommandSpec parsed =
+                commandLine()
+                        .parseArgs(arguments.split(" ", -1))
+                        .asCommandLineList()
+                        .getLast()
+                        .getCommandSpec();
+        return Settings.validate(((Main) parsed.userObject()).selection.allSettings(), parsed);
     }
 
     /** Measures and prints the results. An exception becomes a message and exit code 1. */
@@ -64,7 +76,9 @@ public final class Main implements Callable<Integer> {
             report(results.figures(), settings);
             return 0;
         }
-        List<String> failures = new BenchRun(rows, settings, folder).measure(results);
+        List<String> failures =
+                new BenchRun(rows, settings, folder)
+                        .measure((row, figures, _) -> results.put(row, figures));
         report(results.figures(), settings);
         failures.forEach(BenchOutput::progress);
         return failures.isEmpty() ? 0 : 1;

@@ -55,6 +55,7 @@ operation fails the run, and all acknowledged keys are read back.\
   jangada bench                              run all rows (25 minutes or more)
   jangada bench --row put,100 --seconds 10   run the rows with these words
   jangada bench --json result.json
+  jangada bench all                          measure the performance page
   jangada bench targets                      check every performance target
   jangada bench counts                       report what an operation costs
   jangada bench restart --help               describe another benchmark

@@ -4,6 +4,7 @@ import io.jangada.bench.cluster.ExternalCommands;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,8 +53,8 @@ public final class FaultSandbox {
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 
-    /** Prints the table of {@code faults}, and leaves the logs in {@code directory}. */
-    public static void run(Path directory, List<Fault> faults)
+    /** Returns the table of {@code faults}, and leaves the logs in {@code directory}. */
+    public static String run(Path directory, List<Fault> faults)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(UNSHARE);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -65,13 +66,19 @@ public final class FaultSandbox {
         command.add(FaultBench.class.getName());
         command.add(directory.toString());
         faults.forEach(fault -> command.add(fault.name()));
-        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+        ProcessBuilder builder =
+                new ProcessBuilder(command)
+                        .inheritIO()
+                        .redirectOutput(ProcessBuilder.Redirect.PIPE);
         // Go programs would send the members' traffic to a proxy, which the sandbox cannot reach.
         builder.environment()
                 .keySet()
                 .removeIf(name -> name.toLowerCase(Locale.ROOT).endsWith("_proxy"));
-        if (builder.start().waitFor() != 0) {
+        Process sandbox = builder.start();
+        String table = new String(sandbox.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (sandbox.waitFor() != 0) {
             throw new IOException("the run did not finish; its logs are in " + directory);
         }
+        return table;
     }
 }

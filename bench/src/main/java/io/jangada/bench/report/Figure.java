@@ -62,6 +62,15 @@ public record Figure(
         return Statistics.median(ratios());
     }
 
+    /** Returns whether several pairs were measured, and the range of their ratios includes 1. */
+    public boolean isLevel() {
+        if (theirs.size() < 2) {
+            return false;
+        }
+        double[] ratios = ratios();
+        return ratios[0] <= 1 && ratios[ratios.length - 1] >= 1;
+    }
+
     public boolean missesTarget() {
         return target != null && !target.isMet(target.isRatio() ? ratio() : ourMedian());
     }

@@ -18,12 +18,19 @@ import java.util.concurrent.TimeUnit;
 
 /** Measures rows one after another, and gives them their settings, directories and clusters. */
 public final class BenchRun {
+    /** Receives the result of each row as it ends. */
+    public interface RowListener {
+        /** {@code text} is the table of a row that prints its own, or else empty. */
+        void onResult(Row row, List<Figure> figures, String text) throws IOException;
+    }
+
     final List<Row> rows;
     final Settings settings;
     final RunDirectory folder;
     private final List<String> failures = new ArrayList<>();
     private final long startNanos = System.nanoTime();
     private @Nullable Comparison shared;
+    private String printed = "";
 
     public BenchRun(List<Row> rows, Settings settings, RunDirectory folder) {
         this.rows = rows;
@@ -32,7 +39,7 @@ public final class BenchRun {
     }
 
     /** Returns the failures. After a failure, the run goes on with the next cluster. */
-    public List<String> measure(TargetResults results) throws InterruptedException {
+    public List<String> measure(RowListener results) throws InterruptedException {
         List<Row> sharing = rows.stream().filter(Row::sharesClusters).toList();
         if (!sharing.isEmpty()) {
             attempt(
@@ -58,14 +65,15 @@ public final class BenchRun {
         return failures;
     }
 
-    private List<Figure> measure(Row row, TargetResults results)
+    private List<Figure> measure(Row row, RowListener results)
             throws IOException, InterruptedException {
         BenchOutput.progress(
                 TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos)
                         + " s: "
                         + row.label);
+        printed = "";
         List<Figure> figures = row.body.take(this);
-        results.put(row, figures);
+        results.onResult(row, figures, printed);
         if (rows.size() > 1) {
             TargetTable.markdown(figures).lines().skip(2).forEach(BenchOutput::progress);
         }
@@ -73,9 +81,7 @@ public final class BenchRun {
     }
 
     private void attempt(
-            String name,
-            TargetResults results,
-            Paired.Measurement<TargetResults, List<Figure>> step)
+            String name, RowListener results, Paired.Measurement<RowListener, List<Figure>> step)
             throws InterruptedException {
         try {
             var _ = step.take(results);
@@ -85,6 +91,12 @@ public final class BenchRun {
                 BenchOutput.progress(failures.getLast());
             }
         }
+    }
+
+    /** Prints the table of a row that has no figures. */
+    void print(String table) {
+        System.out.print(table);
+        printed = table;
     }
 
     Comparison shared() {

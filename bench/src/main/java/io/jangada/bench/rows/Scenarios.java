@@ -215,7 +215,7 @@ final class Scenarios {
                 table.append(run.folder.use(data -> bench.run(product, data)).table());
             }
         }
-        System.out.print(table);
+        run.print(table.toString());
         return List.of();
     }
 
@@ -237,7 +237,9 @@ final class Scenarios {
 
     static List<Figure> faults(BenchRun run) throws IOException, InterruptedException {
         FaultSandbox.requirePrerequisites();
-        FaultSandbox.run(run.folder.create(), run.settings.list(Flag.ROW, List.of(Fault.values())));
+        run.print(
+                FaultSandbox.run(
+                        run.folder.create(), run.settings.list(Flag.ROW, List.of(Fault.values()))));
         return List.of();
     }
 

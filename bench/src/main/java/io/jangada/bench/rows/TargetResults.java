@@ -44,7 +44,7 @@ public final class TargetResults {
     }
 
     /** Replaces the figures of a row. */
-    void put(Row row, List<Figure> figures) throws IOException {
+    public void put(Row row, List<Figure> figures) throws IOException {
         rows.put(row, List.copyOf(figures));
         if (file != null) {
             Map<String, List<Figure>> byLabel = new LinkedHashMap<>();

@@ -24,7 +24,7 @@ public final class TargetTable {
                             figure.metric().name() + ", " + figure.metric().unit(),
                             number(figure.ourMedian()),
                             figure.hasPeer() ? number(figure.theirMedian()) : "",
-                            figure.hasPeer() ? number(figure.ratio()) : "",
+                            figure.hasPeer() ? ratio(figure) : "",
                             ratios.length <= 1
                                     ? ""
                                     : number(ratios[0])
@@ -36,6 +36,10 @@ public final class TargetTable {
             previous = figure.workload();
         }
         return table.toString();
+    }
+
+    private static String ratio(Figure figure) {
+        return figure.isLevel() ? "level" : number(figure.ratio());
     }
 
     /** Returns the workload, with its peer unless that is etcd. */

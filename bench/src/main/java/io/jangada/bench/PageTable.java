@@ -1,0 +1,45 @@
+package io.jangada.bench;
+
+import io.jangada.bench.rows.Row;
+
+import java.util.EnumSet;
+import java.util.List;
+
+/**
+ * One table of the performance page.
+ *
+ * @param name the name of its markers on the page, and of its file of results
+ * @param arguments the arguments of {@code jangada bench} that give the rows their settings
+ */
+record PageTable(String name, String arguments, List<Row> rows) {
+    /** The tables in the order in which they are measured, with the longest ones last. */
+    static final List<PageTable> ALL =
+            List.of(
+                    new PageTable(
+                            "targets",
+                            "targets --pairs 4 --starts 9",
+                            List.copyOf(EnumSet.range(Row.IDLE, Row.LARGE_RANGE))),
+                    of("backup", "targets --row backup --pairs 4", Row.BACKUP),
+                    of("counts", "counts --row counts", Row.COUNTS),
+                    of("leases", "--row lease --seconds 10", Row.WORKLOADS),
+                    of("faults", "faults", Row.FAULTS),
+                    of("ranges", "ranges", Row.RANGES),
+                    of("groups", "groups", Row.RATE, Row.HOSTS, Row.HOST_RESTART),
+                    of("standby", "standby", Row.STANDBY),
+                    of("image", "image", Row.IMAGE),
+                    of("cached-keys", "store --keys 0", Row.HOT_KEYS),
+                    of("uncached-keys", "store --keys 0 --hot-keys 100000", Row.HOT_KEYS),
+                    of("store", "store --times 1 --seconds 0", Row.STORE),
+                    of("capacity", "capacity", Row.CAPACITY));
+
+    static PageTable of(String name, String arguments, Row... rows) {
+        return new PageTable(name, arguments, List.of(rows));
+    }
+
+    /** Returns the rows that {@code names} choose, by the table's name or by their own. */
+    List<Row> select(List<String> names) {
+        return rows.stream()
+                .filter(row -> names.contains(name) || names.contains(row.label))
+                .toList();
+    }
+}
