@@ -49,6 +49,7 @@ import java.util.function.Supplier;
             "Examples:",
             "  jangada scoreboard                 run all simulated rows",
             "  jangada scoreboard 1 14 --write    run two rows and update the page",
+            "  jangada scoreboard --all           measure the whole page, or resume that",
             "",
             "Exit status: 0 if no violation was found, 1 if one was or an argument is",
             "invalid. A row can miss its pass criterion without any violation."
@@ -74,8 +75,24 @@ final class ScoreboardCommand implements Callable<Integer> {
             description = "Number of worker threads (default: one for each core).")
     int threads = Runtime.getRuntime().availableProcessors();
 
+    @Option(
+            names = "--all",
+            description =
+                    "Run and write every row and figure of the page, also those with real"
+                            + " processes. Skips what an earlier --all has finished.")
+    boolean all;
+
+    @Option(names = "--again", description = "With --all, start from the first row.")
+    boolean again;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (all) {
+            return rows.isEmpty() ? runAll() : Main.fail("--all takes no rows, got " + rows);
+        }
+        if (again) {
+            return Main.fail("--again needs --all");
+        }
         List<Integer> wanted = rows.isEmpty() ? List.copyOf(RowResult.ROWS.keySet()) : rows;
         for (int row : wanted) {
             if (!RowResult.ROWS.containsKey(row)) {
@@ -96,6 +113,16 @@ final class ScoreboardCommand implements Callable<Integer> {
             exit |= run(Objects.requireNonNull(RowResult.ROWS.get(row)).get()) ? 0 : 1;
         }
         return exit;
+    }
+
+    private int runAll() throws IOException, InterruptedException {
+        FullScoreboardRun run = new FullScoreboardRun(Main.root().toAbsolutePath());
+        List<String> failed = run.run(again, run::execute);
+        if (!failed.isEmpty()) {
+            return Main.fail("these commands failed, and the next --all repeats them: " + failed);
+        }
+        print("every row is recorded in " + ScoreboardPage.FILE + "; --again starts a new run");
+        return 0;
     }
 
     private boolean run(ScoreboardRow row) throws IOException, InterruptedException {
