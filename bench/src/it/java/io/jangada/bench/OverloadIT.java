@@ -8,6 +8,7 @@ import io.jangada.bench.cluster.ProcessCluster;
 import io.jangada.bench.cluster.RunDirectory;
 import io.jangada.bench.load.OpenLoopLoad;
 import io.jangada.bench.load.OpenLoopLoad.RunCounts;
+import io.jangada.bench.scenario.ControlledOverload;
 import io.jangada.bench.scenario.OverloadBench;
 import io.jangada.bench.scenario.OverloadResult;
 import io.jangada.bench.scenario.OverloadResult.LoadLevel;
@@ -25,7 +26,8 @@ import java.util.Map;
 /**
  * Scoreboard row 29: members that share one CPU and are offered ten times their capacity keep most
  * of their goodput and clearly reject the rest. Meanwhile other clients put maximum-size values or
- * never read responses, and 10,000 watches must miss no event.
+ * never read responses, and 10,000 watches must miss no event. Goodput is judged after a correction
+ * for the speed of the machine.
  */
 @Tag("slow")
 class OverloadIT {
@@ -44,27 +46,33 @@ class OverloadIT {
         WatchingClients watching = new WatchingClients();
         long startNanos = System.nanoTime();
 
-        OverloadResult result =
+        ControlledOverload controlled =
                 bench.run(
                         ProcessCluster.ServerProduct.JANGADA,
                         run,
                         cluster -> startBackgroundClients(cluster, greedy, watching));
 
-        System.out.print(OverloadResult.header() + result.table());
+        OverloadResult result = controlled.corrected();
+        System.out.print(
+                "As measured:\n" + OverloadResult.header() + controlled.measured().table());
+        System.out.print("At constant speed:\n" + OverloadResult.header() + result.table());
         RunCounts all = result.total();
         assertThat(all.failures().keySet())
                 .as("failures other than rejections")
                 .isSubsetOf("deadline exceeded", "UNAVAILABLE: " + OpenLoopLoad.BEHIND);
         assertThat(all.terms()).as("terms seen (no leader change)").hasSize(1);
-        assertThat(result.worstToBestRatio()).as("worst goodput over best").isGreaterThan(0.5);
         assertThat(result.levels().getLast().total().rejected()).isPositive();
         assertThat(greedy.puts()).isPositive();
         assertThat(greedy.rejected()).isPositive();
         assertThat(watching.changes()).isPositive();
         assertThat(result.residentBytes()).isLessThan((long) TWICE_THE_HEAP);
-        RunDirectory.delete(run);
         RealProcessRow.OVERLOAD.publish(
-                System.nanoTime() - startNanos, counts(result, greedy, watching));
+                System.nanoTime() - startNanos, counts(controlled, greedy, watching));
+        // This comes after the publication, so that the page shows a collapse and its control.
+        assertThat(result.worstToBestRatio())
+                .as("worst goodput over best")
+                .isGreaterThanOrEqualTo(0.5);
+        RunDirectory.delete(run);
     }
 
     private static OverloadBench.BackgroundClients startBackgroundClients(
@@ -78,7 +86,8 @@ class OverloadIT {
     }
 
     private static Map<String, Long> counts(
-            OverloadResult result, GreedyClients greedy, WatchingClients watching) {
+            ControlledOverload controlled, GreedyClients greedy, WatchingClients watching) {
+        OverloadResult result = controlled.corrected();
         LoadLevel tenfold = result.levels().getLast();
         LongSummaryStatistics percents =
                 tenfold.runs().stream().mapToLong(result::percentOfPeak).summaryStatistics();
@@ -88,6 +97,11 @@ class OverloadIT {
                 entry("percent in the worst round", percents.getMin()),
                 entry("percent in the best round", percents.getMax()),
                 entry("percent offered", (long) (100 * tenfold.total().offered() / result.peak())),
+                entry("worst percent of the best", (long) (100 * result.worstToBestRatio())),
+                entry(
+                        "uncorrected worst percent",
+                        (long) (100 * controlled.measured().worstToBestRatio())),
+                entry("control's worst percent", (long) (100 * controlled.slowestToFastestRatio())),
                 entry("refused", tenfold.total().rejected()),
                 entry("MiB resident", result.residentBytes() >> 20),
                 entry("huge values", greedy.puts()),

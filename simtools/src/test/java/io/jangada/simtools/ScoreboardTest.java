@@ -266,6 +266,8 @@ final class ScoreboardTest {
                         950L,
                         "percent of the peak",
                         80L,
+                        "worst percent of the best",
+                        50L,
                         "watches",
                         10_000L);
         assertThat(RealProcessRow.OVERLOAD.passed(limits)).isTrue();

@@ -79,6 +79,20 @@ public final class OpenLoopLoad implements AutoCloseable {
             return done / seconds;
         }
 
+        /** Returns the same counts for a run that took {@code factor} times as long. */
+        public RunCounts stretch(double factor) {
+            return new RunCounts(
+                    seconds * factor,
+                    sent,
+                    unsent,
+                    done,
+                    rejected,
+                    failures,
+                    terms,
+                    p50Micros,
+                    p99Micros);
+        }
+
         /** Adds up two runs. Each percentile is the higher of the two. */
         public RunCounts plus(RunCounts other) {
             TreeMap<String, Long> all = new TreeMap<>(failures);

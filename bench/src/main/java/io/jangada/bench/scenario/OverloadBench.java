@@ -8,19 +8,23 @@ import io.jangada.bench.report.BenchOutput;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Measures goodput under overload: finds a cluster's capacity, then offers multiples of it. The
  * members share one CPU and the load generator has the others, so that the members are the
  * bottleneck. Each round measures every load once, so that a slow period of the machine affects
- * them all.
+ * them all. A {@link CpuControl} records the machine's speed during each measurement.
  */
 public record OverloadBench(double seconds, List<Double> multiples, int rounds) {
     public static final List<Double> DEFAULT_MULTIPLES = List.of(1.0, 2.0, 4.0, 10.0);
+    private static final String CPU = "0";
     private static final ProcessCluster.ResourceLimits LIMITS =
-            new ProcessCluster.ResourceLimits(List.of("taskset", "-c", "0"), "512m");
+            new ProcessCluster.ResourceLimits(List.of("taskset", "-c", CPU), "512m");
 
     /** Enough requests in flight to keep the members busy, and few enough that none is rejected. */
     private static final int CONCURRENCY = 64;
@@ -40,15 +44,18 @@ public record OverloadBench(double seconds, List<Double> multiples, int rounds) 
         void close();
     }
 
+    /** A measurement, and the control's speed during it. */
+    private record Sample(RunCounts counts, double speed) {}
+
     public OverloadResult run(ServerProduct product, Path directory) throws IOException {
-        return run(product, directory, _ -> () -> {});
+        return run(product, directory, _ -> () -> {}).measured();
     }
 
     /**
      * Runs with additional clients. They start after the warm-up, and the capacity is measured with
      * them.
      */
-    public OverloadResult run(
+    public ControlledOverload run(
             ServerProduct product,
             Path directory,
             Function<ProcessCluster, BackgroundClients> background)
@@ -56,57 +63,72 @@ public record OverloadBench(double seconds, List<Double> multiples, int rounds) 
         BenchOutput.progress(
                 "starting three members of " + product.label + " on one CPU in " + directory);
         try (ProcessCluster cluster = ProcessCluster.start(product, directory, LIMITS, List.of());
-                OpenLoopLoad load = new OpenLoopLoad(cluster)) {
+                OpenLoopLoad load = new OpenLoopLoad(cluster);
+                CpuControl control = new CpuControl(CPU)) {
             BenchOutput.progress("warming up");
-            findCapacity(load);
+            findCapacity(load, control);
+            Map<RunCounts, Double> speeds = new HashMap<>();
             OverloadRounds measured;
             try (BackgroundClients _ = background.apply(cluster)) {
                 BenchOutput.progress("measuring the capacity");
-                measured = new OverloadRounds(findCapacity(load), multiples);
+                Sample capacity = findCapacity(load, control);
+                Function<Sample, RunCounts> keepSpeed =
+                        sample -> {
+                            speeds.put(sample.counts, sample.speed / capacity.speed);
+                            return sample.counts;
+                        };
+                measured = new OverloadRounds(capacity.counts.goodput(), multiples);
                 for (int round = 1; round <= rounds; round++) {
                     BenchOutput.progress("round %d of %d".formatted(round, rounds));
-                    measured.runRound(saturate(load), rate -> offer(load, rate));
+                    measured.runRound(
+                            keepSpeed.apply(saturate(load, control)),
+                            rate -> keepSpeed.apply(offer(load, control, rate)));
                 }
             }
             BenchOutput.progress("verifying the acknowledged writes");
             BenchOutput.progress("verified " + load.verify() + " transactions");
-            return measured.result(product.label, cluster.residentBytesMax());
+            return new ControlledOverload(
+                    measured.result(product.label, cluster.residentBytesMax()), speeds);
         }
     }
 
-    /** Returns the highest goodput of enough closed-loop clients to keep the members busy. */
-    private double findCapacity(OpenLoopLoad load) {
-        double best = 0;
-        double last = 0;
+    /** Returns the best measurement of enough closed-loop clients to keep the members busy. */
+    private Sample findCapacity(OpenLoopLoad load, CpuControl control) {
+        Sample best = saturate(load, control);
         int withoutGain = 0;
-        for (int i = 1; withoutGain < MEASUREMENTS_WITHOUT_GAIN; i++) {
+        for (int i = 2; withoutGain < MEASUREMENTS_WITHOUT_GAIN; i++) {
             if (i > MEASUREMENTS_MAX) {
                 throw new IllegalStateException(
                         "the warm-up does not converge: throughput is still rising, at %.0f transactions per second"
-                                .formatted(last));
+                                .formatted(best.counts.goodput()));
             }
-            last = saturate(load).goodput();
-            withoutGain = last > GAIN_MIN * best ? 0 : withoutGain + 1;
-            best = Math.max(best, last);
+            Sample last = saturate(load, control);
+            double goodput = last.counts.goodput();
+            withoutGain = goodput > GAIN_MIN * best.counts.goodput() ? 0 : withoutGain + 1;
+            best = goodput > best.counts.goodput() ? last : best;
         }
-        BenchOutput.progress("the capacity is %.0f transactions per second".formatted(best));
+        BenchOutput.progress(
+                "the capacity is %.0f transactions per second".formatted(best.counts.goodput()));
         return best;
     }
 
-    private RunCounts saturate(OpenLoopLoad load) {
-        RunCounts counts = load.saturate(CONCURRENCY, seconds);
-        load.compact();
-        BenchOutput.progress(
-                "closed loop: %.0f transactions per second".formatted(counts.goodput()));
-        return counts;
+    private Sample saturate(OpenLoopLoad load, CpuControl control) {
+        return measure("closed loop", load, control, () -> load.saturate(CONCURRENCY, seconds));
     }
 
-    private RunCounts offer(OpenLoopLoad load, double rate) {
-        RunCounts counts = load.run(rate, seconds);
+    private Sample offer(OpenLoopLoad load, CpuControl control, double rate) {
+        return measure(
+                "offered %.0f".formatted(rate), load, control, () -> load.run(rate, seconds));
+    }
+
+    private static Sample measure(
+            String name, OpenLoopLoad load, CpuControl control, Supplier<RunCounts> run) {
+        CpuControl.Reading start = control.read();
+        Sample sample = new Sample(run.get(), control.read().speedSince(start));
         load.compact();
         BenchOutput.progress(
-                "offered %.0f transactions per second, completed %.0f"
-                        .formatted(rate, counts.goodput()));
-        return counts;
+                "%s: %.0f transactions per second, at a control speed of %.0f"
+                        .formatted(name, sample.counts.goodput(), sample.speed));
+        return sample;
     }
 }
