@@ -10,7 +10,7 @@ import java.util.List;
 /** The files for mutual TLS on loopback, which both products use unchanged. */
 public record BenchCertificates(Path directory) {
     private static final String MEMBER = "127.0.0.1";
-    private static final String CLIENT = "bench";
+    static final String CLIENT = "bench";
 
     /** Creates the files with {@code jangada certificates}. */
     public static BenchCertificates create(Path directory)
@@ -37,6 +37,13 @@ public record BenchCertificates(Path directory) {
                 "--peer-trusted-ca-file=" + directory.resolve("ca.crt"),
                 "--peer-cert-file=" + directory.resolve(MEMBER + ".crt"),
                 "--peer-key-file=" + directory.resolve(MEMBER + ".key"));
+    }
+
+    List<String> followFlags() {
+        return List.of(
+                "--follow-cacert=" + directory.resolve("ca.crt"),
+                "--follow-cert=" + directory.resolve(CLIENT + ".crt"),
+                "--follow-key=" + directory.resolve(CLIENT + ".key"));
     }
 
     ChannelCredentials clientCredentials() throws IOException {

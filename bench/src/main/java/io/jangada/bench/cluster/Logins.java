@@ -26,22 +26,51 @@ public final class Logins {
 
     /** From now on, the load runs as a user that may write only its keys, and the rest as root. */
     public static void enable(ProcessCluster cluster) {
-        var auth =
-                AuthGrpc.newBlockingStub(cluster.control()).withDeadlineAfter(1, TimeUnit.MINUTES);
+        var auth = stub(cluster);
+        enable(auth, "key-", "key.");
+        cluster.useLogins(logIn(auth, ROOT), logIn(auth, WRITER));
+    }
+
+    /**
+     * From now on, the load logs in as a user that may write only this range. The rest has the role
+     * root by the client certificate, which also a restarted member accepts.
+     */
+    public static void enableBesideCertificate(ProcessCluster cluster, String from, String end) {
+        enable(stub(cluster), from, end, BenchCertificates.CLIENT);
+        renew(cluster);
+    }
+
+    /** Gives the load a new token, since a restarted member may not know the old one. */
+    public static void renew(ProcessCluster cluster) {
+        cluster.useLogins(
+                MetadataUtils.newAttachHeadersInterceptor(new Metadata()),
+                logIn(stub(cluster), WRITER));
+    }
+
+    private static AuthGrpc.AuthBlockingStub stub(ProcessCluster cluster) {
+        return AuthGrpc.newBlockingStub(cluster.control()).withDeadlineAfter(1, TimeUnit.MINUTES);
+    }
+
+    private static void enable(
+            AuthGrpc.AuthBlockingStub auth, String from, String end, String... administrators) {
         for (String name : List.of(ROOT, WRITER)) {
             auth.userAdd(AuthUserAddRequest.newBuilder().setName(name).setPassword(name).build());
             auth.roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
             auth.userGrantRole(
                     AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build());
         }
+        for (String name : administrators) {
+            auth.userAdd(AuthUserAddRequest.newBuilder().setName(name).setPassword(name).build());
+            auth.userGrantRole(
+                    AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(ROOT).build());
+        }
         var grant = AuthRoleGrantPermissionRequest.newBuilder().setName(WRITER);
         grant.getPermBuilder()
                 .setPermType(Permission.Type.READWRITE)
-                .setKey(ByteString.copyFromUtf8("key-"))
-                .setRangeEnd(ByteString.copyFromUtf8("key."));
+                .setKey(ByteString.copyFromUtf8(from))
+                .setRangeEnd(ByteString.copyFromUtf8(end));
         auth.roleGrantPermission(grant.build());
         auth.authEnable(AuthEnableRequest.getDefaultInstance());
-        cluster.useLogins(logIn(auth, ROOT), logIn(auth, WRITER));
     }
 
     private static ClientInterceptor logIn(AuthGrpc.AuthBlockingStub auth, String name) {

@@ -31,7 +31,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -104,6 +106,9 @@ public final class ProcessCluster implements AutoCloseable {
     private static final long LONG_TIMEOUT_SECONDS = 1200;
     private static final int SMALL_WINDOW_BYTES = 1 << 16;
 
+    /** Stands for the member's name in a flag. */
+    public static final String NAME = "{name}";
+
     /** A key that every cluster has. */
     public static final ByteString READY = ByteString.copyFromUtf8("ready");
 
@@ -123,6 +128,9 @@ public final class ProcessCluster implements AutoCloseable {
     private final List<Integer> peerPorts;
     private final List<Process> processes = new ArrayList<>();
     private final List<ManagedChannel> control = new ArrayList<>();
+
+    /** The members that were stopped on purpose. A load's thread reads it too. */
+    private final Set<Integer> stopped = ConcurrentHashMap.newKeySet();
 
     private ProcessCluster(
             ServerProduct product,
@@ -195,6 +203,12 @@ public final class ProcessCluster implements AutoCloseable {
                         certificates));
     }
 
+    /** Starts three members of Jangada with mutual TLS and additional {@code flags}. */
+    public static ProcessCluster start(
+            Path directory, BenchCertificates certificates, List<String> flags) throws IOException {
+        return start(unstarted(directory, certificates, flags));
+    }
+
     /** Starts a single member with {@code program}, and neither waits for it nor calls it. */
     public static ProcessCluster launchAlone(
             ServerProduct product, List<String> program, Path directory) throws IOException {
@@ -212,27 +226,40 @@ public final class ProcessCluster implements AutoCloseable {
         return alone;
     }
 
-    /** Starts three members that follow {@code source}, and waits until all have copied it. */
+    /**
+     * Starts three members that follow {@code source}, and waits until all have copied it. They use
+     * its certificates, if it has any.
+     */
     public static ProcessCluster startStandby(ProcessCluster source, Path directory)
             throws IOException {
         String endpoints =
                 IntStream.range(0, source.size())
                         .mapToObj(source::clientUrl)
                         .collect(Collectors.joining(","));
+        List<String> flags = new ArrayList<>(List.of("--follow=" + endpoints));
+        if (source.certificates != null) {
+            flags.addAll(source.certificates.followFlags());
+        }
         return start(
-                unstarted(directory, List.of("--follow=" + endpoints)),
+                unstarted(directory, source.certificates, flags),
                 standby -> IntStream.range(0, MEMBERS).forEach(i -> standby.awaitKey(i, READY)));
     }
 
     /** Restores three members at the same time, starts them and waits until all serve. */
     public static ProcessCluster startRestored(Path snapshot, Path directory)
             throws IOException, InterruptedException {
-        ProcessCluster cluster = unstarted(directory, List.of());
+        return startRestored(List.of(snapshot.toString()), directory, null);
+    }
+
+    /** As above, from the backup that these arguments of {@code snapshot restore} name. */
+    public static ProcessCluster startRestored(
+            List<String> origin, Path directory, @Nullable BenchCertificates certificates)
+            throws IOException, InterruptedException {
+        ProcessCluster cluster = unstarted(directory, certificates, List.of());
         List<Callable<String>> restores = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
-            var command =
-                    new ArrayList<>(
-                            List.of(launcher(), "snapshot", "restore", snapshot.toString()));
+            var command = new ArrayList<>(List.of(launcher(), "snapshot", "restore"));
+            command.addAll(origin);
             command.addAll(cluster.identityFlags(i));
             restores.add(() -> ExternalCommands.run(command));
         }
@@ -247,15 +274,18 @@ public final class ProcessCluster implements AutoCloseable {
         return start(cluster);
     }
 
-    private static ProcessCluster unstarted(Path directory, List<String> flags) throws IOException {
+    private static ProcessCluster unstarted(
+            Path directory, @Nullable BenchCertificates certificates, List<String> flags)
+            throws IOException {
+        List<String> tls = certificates == null ? List.of() : certificates.memberFlags();
         return new ProcessCluster(
                 ServerProduct.JANGADA,
                 MEMBERS,
                 directory,
                 MemberHosts.LOOPBACK,
                 ResourceLimits.NONE,
-                flags,
-                null);
+                Stream.concat(tls.stream(), flags.stream()).toList(),
+                certificates);
     }
 
     private static ProcessCluster start(ProcessCluster cluster) throws IOException {
@@ -296,7 +326,7 @@ public final class ProcessCluster implements AutoCloseable {
         command.add("--listen-peer-urls=" + url(i, peerPorts.get(i)));
         command.add("--initial-cluster-state=" + (i < founders ? "new" : "existing"));
         command.add("--quota-backend-bytes=" + (64L << 30));
-        command.addAll(flags);
+        flags.forEach(flag -> command.add(flag.replace(NAME, "m" + i)));
         File log = directory.resolve(product.label + i + ".log").toFile();
         ProcessBuilder builder =
                 new ProcessBuilder(command)
@@ -359,14 +389,21 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Sends SIGKILL to a member and waits until it has exited. */
     public void kill(int index) {
+        stopped.add(index);
         processes.get(index).destroyForcibly().onExit().join();
     }
 
     /** Sends SIGTERM to a member and waits until it has exited. */
     public void terminate(int index) {
+        stopped.add(index);
         Process process = processes.get(index);
         process.destroy();
         process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
+    }
+
+    /** Returns whether the member was killed or terminated, and has not been restarted. */
+    public boolean isStopped(int index) {
+        return stopped.contains(index);
     }
 
     /** Transfers leadership to the next member. */
@@ -383,6 +420,7 @@ public final class ProcessCluster implements AutoCloseable {
         control.get(index).shutdownNow();
         processes.set(index, launch(index));
         control.set(index, connect(index));
+        stopped.remove(index);
     }
 
     /** Restarts stopped members together, and returns the seconds until all serve. */
@@ -661,9 +699,12 @@ public final class ProcessCluster implements AutoCloseable {
         return control.getFirst();
     }
 
-    /** Returns the total user and system CPU time of the processes so far, in microseconds. */
+    /** Returns the total user and system CPU time of the running members, in microseconds. */
     public long cpuMicros() {
-        return processes.stream().mapToLong(one -> ProcessCounters.cpuNanos(one.pid())).sum()
+        return IntStream.range(0, processes.size())
+                        .filter(i -> !isStopped(i))
+                        .mapToLong(i -> ProcessCounters.cpuNanos(pid(i)))
+                        .sum()
                 / 1000;
     }
 
@@ -672,6 +713,11 @@ public final class ProcessCluster implements AutoCloseable {
      */
     public long ioCounter(int index, String counter) {
         return ProcessCounters.counter(processes.get(index), "io", counter);
+    }
+
+    /** Returns a member's number from {@code /proc/PID/status}, where sizes are in KiB. */
+    public long statusCounter(int index, String name) {
+        return ProcessCounters.counter(processes.get(index), "status", name);
     }
 
     /** Returns the total size of a member's files. */

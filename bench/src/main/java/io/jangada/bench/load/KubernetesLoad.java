@@ -1,5 +1,8 @@
 package io.jangada.bench.load;
 
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 
 import io.grpc.ManagedChannel;
@@ -71,6 +74,10 @@ public final class KubernetesLoad {
             int valueBytes = random.nextInt(VALUE_BYTES_MIN, VALUE_BYTES_MAX + 1);
             bodies[i] = KvRequests.randomValue(random, valueBytes - Long.BYTES);
         }
+        writeAll();
+    }
+
+    private void writeAll() {
         for (int first = 0; first < OBJECTS; first += OBJECTS_PER_FILL) {
             int end = first + OBJECTS_PER_FILL;
             var puts = KvRequests.puts(first, end, i -> keys[i], i -> value(i, System.nanoTime()));
@@ -79,6 +86,54 @@ public final class KubernetesLoad {
                 revisions.set(i, revision);
             }
         }
+    }
+
+    /**
+     * Prepares the next run after a failed one, and throws if an acknowledged update is lost. Every
+     * object is written again, so that a swap that is still on its way cannot succeed later.
+     */
+    public void verifyAndRewrite() {
+        List<KeyValue> objects =
+                readAll(cluster.control(), RangeRequest.newBuilder().setKeysOnly(true));
+        for (int i = 0; i < OBJECTS; i++) {
+            if (objects.get(i).getModRevision() < revisions.get(i)) {
+                throw new IllegalStateException(
+                        "revision %d was acknowledged, but the cluster has %s"
+                                .formatted(revisions.get(i), objects.get(i)));
+            }
+        }
+        writeAll();
+    }
+
+    /** Hashes the keys, values, versions and revisions in one member's own copy of the objects. */
+    public static HashCode hashObjects(ProcessCluster copy, int member, long revision) {
+        ManagedChannel channel = copy.connect(member);
+        try {
+            Hasher hasher = Hashing.sha256().newHasher();
+            readAll(channel, RangeRequest.newBuilder().setSerializable(true).setRevision(revision))
+                    .forEach(object -> hasher.putBytes(object.toByteArray()));
+            return hasher.hash();
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static List<KeyValue> readAll(ManagedChannel channel, RangeRequest.Builder request) {
+        request.setKey(prefix(0)).setRangeEnd(prefixEnd(RESOURCES - 1)).setLimit(PAGE / 2);
+        List<KeyValue> objects = new ArrayList<>();
+        RangeResponse page;
+        do {
+            page = KvRequests.stub(channel).range(request.build());
+            objects.addAll(page.getKvsList());
+            if (page.getMore()) {
+                request.setKey(KvRequests.after(objects.getLast().getKey()));
+            }
+        } while (page.getMore());
+        if (objects.size() != OBJECTS) {
+            throw new IllegalStateException(
+                    "a member has %d of %d objects".formatted(objects.size(), OBJECTS));
+        }
+        return objects;
     }
 
     public ProcessCluster cluster() {
@@ -104,7 +159,10 @@ public final class KubernetesLoad {
         try {
             int leader = cluster.leader();
             for (int i = 0; i < cluster.size(); i++) {
-                channels.add(cluster.connectForLoad((leader + 1 + i) % cluster.size()));
+                int member = (leader + 1 + i) % cluster.size();
+                if (!cluster.isStopped(member)) {
+                    channels.add(cluster.connectForLoad(member));
+                }
             }
             return new Run().measure(channels, seconds);
         } finally {
