@@ -184,12 +184,10 @@ final class AllCommandTest {
         String page = Files.readString(Path.of("..", PerformancePage.FILE));
         for (PageTable table : PageTable.ALL) {
             var _ = Main.settingsOf(table.arguments());
-            if (!table.name().equals("standby")) {
-                assertThat(page)
-                        .containsSubsequence(
-                                "<!-- begin " + table.name() + " -->",
-                                "<!-- end " + table.name() + " -->");
-            }
+            assertThat(page)
+                    .containsSubsequence(
+                            "<!-- begin " + table.name() + " -->",
+                            "<!-- end " + table.name() + " -->");
         }
     }
 }

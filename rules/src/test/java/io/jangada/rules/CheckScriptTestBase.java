@@ -83,6 +83,8 @@ abstract class CheckScriptTestBase {
                         "npm",
                         "shellcheck",
                         "actionlint",
+                        "flake8",
+                        "mypy",
                         "kube-apiserver",
                         "kubectl",
                         "weed")) {
