@@ -63,7 +63,7 @@ final class SourceRulesTest {
                 && (parts.length == 1 || TextRules.hasAnchor(SourceTree.read(file), parts[1]));
     }
 
-    /** A message or an alert that names a page is read in an emergency. */
+    /** AlertRulesIT checks the links of the alerts. */
     @Test
     void pagesThatTheProductNamesExist() {
         Pattern page = Pattern.compile("docs/[a-z/-]+\\.md(#[a-z0-9-]+)?");
@@ -73,7 +73,7 @@ final class SourceRulesTest {
                                 .map(path -> SourceTree.read(ROOT.resolve(path)))
                                 .flatMap(text -> page.matcher(text).results())
                                 .map(MatchResult::group))
-                .contains("docs/operate/recovery.md#failure-modes")
+                .contains("docs/operate/kubernetes-recovery.md")
                 .allMatch(target -> exists(ROOT.resolve("README.md"), target));
     }
 
