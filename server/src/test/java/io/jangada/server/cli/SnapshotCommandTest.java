@@ -297,7 +297,7 @@ final class SnapshotCommandTest {
         Path etcd = Path.of("../backup/src/test/resources/etcd/etcd-3.6.14.db");
         assertThat(restore(etcd, "a", 1, "--max-cluster-version=1").err())
                 .contains(etcd + " needs cluster version 2, but --max-cluster-version is 1");
-        assertThat(restore(backup, "a", 1, "--max-cluster-version=3").err())
+        assertThat(restore(backup, "a", 1, "--max-cluster-version=4").err())
                 .contains("--max-cluster-version must be from 1 to 3, was 4");
         assertThat(folder.resolve("a")).doesNotExist();
     }
