@@ -94,7 +94,9 @@ final class StandbyProcess implements EngineDatabase.Checker, StandbyHost {
         return parts().barrier;
     }
 
+    /** The deletion of a piece may be in a commit that the store still holds back. */
     MirrorRecords records() {
+        machine.store().writeCommits();
         return Objects.requireNonNull(DatabaseMirror.of(database).records());
     }
 
