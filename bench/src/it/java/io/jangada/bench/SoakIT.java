@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.hash.HashCode;
 
 import io.jangada.bench.cluster.BenchCertificates;
+import io.jangada.bench.cluster.ClusterCopies;
 import io.jangada.bench.cluster.Logins;
 import io.jangada.bench.cluster.Polling;
 import io.jangada.bench.cluster.ProcessCluster;
@@ -60,7 +61,7 @@ class SoakIT {
             Logins.enableBesideCertificate(source, "/registry/", "/registry0");
             var load = new KubernetesLoad(source);
             try (var standby =
-                    ProcessCluster.startStandby(
+                    ClusterCopies.startStandby(
                             source, Files.createDirectory(run.resolve("standby")))) {
                 long endNanos = System.nanoTime() + DURATION.toNanos();
                 for (int round = 0; round == 0 || System.nanoTime() - endNanos < 0; round++) {
@@ -168,7 +169,7 @@ class SoakIT {
                     try {
                         Path directory = Files.createTempDirectory(run, "restored");
                         return Optional.of(
-                                ProcessCluster.startRestored(origin, directory, certificates));
+                                ClusterCopies.startRestored(origin, directory, certificates));
                     } catch (IOException notYet) {
                         BenchOutput.progress("" + notYet.getMessage());
                         return Optional.empty();

@@ -32,11 +32,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -117,7 +113,7 @@ public final class ProcessCluster implements AutoCloseable {
     private final Path directory;
     private final MemberHosts hosts;
     private final ResourceLimits limits;
-    private final @Nullable BenchCertificates certificates;
+    final @Nullable BenchCertificates certificates;
     private final ChannelCredentials credentials;
     private List<String> flags;
     private List<String> program;
@@ -226,55 +222,8 @@ public final class ProcessCluster implements AutoCloseable {
         return alone;
     }
 
-    /**
-     * Starts three members that follow {@code source}, and waits until all have copied it. They use
-     * its certificates, if it has any.
-     */
-    public static ProcessCluster startStandby(ProcessCluster source, Path directory)
-            throws IOException {
-        String endpoints =
-                IntStream.range(0, source.size())
-                        .mapToObj(source::clientUrl)
-                        .collect(Collectors.joining(","));
-        List<String> flags = new ArrayList<>(List.of("--follow=" + endpoints));
-        if (source.certificates != null) {
-            flags.addAll(source.certificates.followFlags());
-        }
-        return start(
-                unstarted(directory, source.certificates, flags),
-                standby -> IntStream.range(0, MEMBERS).forEach(i -> standby.awaitKey(i, READY)));
-    }
-
-    /** Restores three members at the same time, starts them and waits until all serve. */
-    public static ProcessCluster startRestored(Path snapshot, Path directory)
-            throws IOException, InterruptedException {
-        return startRestored(List.of(snapshot.toString()), directory, null);
-    }
-
-    /** As above, from the backup that these arguments of {@code snapshot restore} name. */
-    public static ProcessCluster startRestored(
-            List<String> origin, Path directory, @Nullable BenchCertificates certificates)
-            throws IOException, InterruptedException {
-        ProcessCluster cluster = unstarted(directory, certificates, List.of());
-        List<Callable<String>> restores = new ArrayList<>();
-        for (int i = 0; i < MEMBERS; i++) {
-            var command = new ArrayList<>(List.of(launcher(), "snapshot", "restore"));
-            command.addAll(origin);
-            command.addAll(cluster.identityFlags(i));
-            restores.add(() -> ExternalCommands.run(command));
-        }
-        try (ExecutorService threads = Executors.newFixedThreadPool(MEMBERS)) {
-            for (Future<String> restore : threads.invokeAll(restores)) {
-                if (restore.state() == Future.State.FAILED) {
-                    Throwable cause = restore.exceptionNow();
-                    throw new IOException(cause.getMessage(), cause);
-                }
-            }
-        }
-        return start(cluster);
-    }
-
-    private static ProcessCluster unstarted(
+    /** Returns three members of Jangada that have addresses, but no processes yet. */
+    static ProcessCluster unstarted(
             Path directory, @Nullable BenchCertificates certificates, List<String> flags)
             throws IOException {
         List<String> tls = certificates == null ? List.of() : certificates.memberFlags();
@@ -288,11 +237,11 @@ public final class ProcessCluster implements AutoCloseable {
                 certificates);
     }
 
-    private static ProcessCluster start(ProcessCluster cluster) throws IOException {
+    static ProcessCluster start(ProcessCluster cluster) throws IOException {
         return start(cluster, ProcessCluster::awaitReady);
     }
 
-    private static ProcessCluster start(ProcessCluster cluster, Consumer<ProcessCluster> await)
+    static ProcessCluster start(ProcessCluster cluster, Consumer<ProcessCluster> await)
             throws IOException {
         try {
             for (int i = 0; i < cluster.founders; i++) {

@@ -2,6 +2,7 @@ package io.jangada.bench.scenario;
 
 import static io.jangada.bench.load.ClosedLoopLoad.OperationKind.PUT;
 
+import io.jangada.bench.cluster.ClusterCopies;
 import io.jangada.bench.cluster.ExternalCommands;
 import io.jangada.bench.cluster.Polling;
 import io.jangada.bench.cluster.ProcessCluster;
@@ -52,7 +53,7 @@ public final class StandbyBench {
             double rate = peak.run(PUT, PEAK_CLIENTS, false, seconds).rate() / 2;
             peak.compact();
             BenchOutput.progress(BenchOutput.format("half of etcd's peak is %,.0f puts/s", rate));
-            try (var standby = ProcessCluster.startStandby(etcd, directory)) {
+            try (var standby = ClusterCopies.startStandby(etcd, directory)) {
                 BenchOutput.progress("warm-up: " + offer(etcd, standby, rate, warmUpSeconds));
                 Following measured = offer(etcd, standby, rate, seconds);
                 BenchOutput.progress(runStandbyCommand(standby, "verify"));
@@ -100,7 +101,7 @@ public final class StandbyBench {
             double copySeconds;
             double promotionSeconds;
             long copyStartNanos = System.nanoTime();
-            try (var standby = ProcessCluster.startStandby(etcd, standbyData)) {
+            try (var standby = ClusterCopies.startStandby(etcd, standbyData)) {
                 copySeconds = secondsSince(copyStartNanos);
                 long startNanos = System.nanoTime();
                 BenchOutput.progress(runStandbyCommand(standby, "promote"));
@@ -125,7 +126,7 @@ public final class StandbyBench {
                         "snapshot",
                         "save",
                         snapshot.toString()));
-        try (var restored = ProcessCluster.startRestored(snapshot, directory)) {
+        try (var restored = ClusterCopies.startRestored(snapshot, directory)) {
             double seconds = secondsSince(startNanos);
             new StoreFiller(restored, VALUE_BYTES).verifySample(0, keys);
             return seconds;
