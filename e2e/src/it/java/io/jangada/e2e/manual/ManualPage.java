@@ -97,7 +97,7 @@ final class ManualPage implements AutoCloseable {
         return result.out();
     }
 
-    /** Repeats a command until it prints the page's output, as a reader who waits would. */
+    /** Repeats a command until it prints the page's output, or until the timeout. */
     void repeat(Step step) {
         if (!Await.within(Await.TIMEOUT, Await.spaced(() -> prints(step, execute(step).out())))) {
             assertOutput(step, execute(step).out());

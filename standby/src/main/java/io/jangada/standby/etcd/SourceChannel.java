@@ -108,7 +108,7 @@ final class SourceChannel implements AutoCloseable {
             throws StatusException, InterruptedException {
         Channel authorized = withHeaders(token());
         if (method.getType().clientSendsOneMessage()) {
-            // Such a call never reports that it is ready, so a write would wait for good.
+            // Such a call never reports that it is ready, so a write would block forever.
             return ClientCalls.blockingV2ServerStreamingCall(
                     authorized, method, CallOptions.DEFAULT, request);
         }
@@ -189,6 +189,7 @@ final class SourceChannel implements AutoCloseable {
         if (failure.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return failed("no response within " + CALL_TIMEOUT.toSeconds() + " s");
         }
+        // The fixed text of grpc-java for a stream that ends without a status.
         if (text.startsWith("Received unexpected EOS")) {
             return failed("the source has ended a stream, as it does when it stops");
         }

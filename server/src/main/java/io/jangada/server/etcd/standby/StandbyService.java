@@ -41,7 +41,7 @@ public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader
         respond(verified, out, "cannot verify", "");
     }
 
-    /** The last failure is a refusal, because a client would repeat others until its timeout. */
+    /** Ends with FAILED_PRECONDITION, because the client retries UNAVAILABLE until its timeout. */
     private CompletableFuture<Verification> verify(int attempts) {
         return executor.replica()
                 .standby()
