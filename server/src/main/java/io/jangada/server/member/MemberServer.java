@@ -22,6 +22,7 @@ import io.jangada.raft.Status;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.datadir.PeerPortCheck;
 import io.jangada.server.datadir.RemovalMarker;
 import io.jangada.server.datadir.ServerBootstrap;
 import io.jangada.server.datadir.ServerEnvironment;
@@ -158,6 +159,7 @@ public final class MemberServer implements AutoCloseable {
             StoreDirectory store)
             throws StartupException {
         try {
+            PeerPortCheck.check(config);
             Host<?> host = ServerBootstrap.open(config, heap.budget(), store, environment);
             try {
                 return new MemberServer(config, heap, stop, store, host);

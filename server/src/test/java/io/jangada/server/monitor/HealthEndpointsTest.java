@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.http.HttpResponse;
@@ -220,6 +222,22 @@ final class HealthEndpointsTest {
                     .hasMessageContaining("cannot listen on " + url)
                     .hasMessageContaining("Address already in use");
         }
+    }
+
+    @Test
+    void newMemberWhosePeerPortIsTakenCanChooseAnother() throws Exception {
+        int taken = FreePorts.free();
+        try (var _ = new ServerSocket(taken, 1, InetAddress.getLoopbackAddress())) {
+            assertThatThrownBy(() -> start(TestMember.arguments(directory, taken)))
+                    .hasMessageStartingWith("cannot listen for peers on http://127.0.0.1:" + taken)
+                    .hasMessageEndingWith("or choose another port");
+        }
+        int other = FreePorts.free();
+        start(TestMember.arguments(directory, other)).close();
+        assertThat(directory.resolve("cluster"))
+                .content()
+                .contains("http://127.0.0.1:" + other)
+                .doesNotContain("http://127.0.0.1:" + taken);
     }
 
     /** Starts a member in the shipped environment, unlike {@link TestMember}. */

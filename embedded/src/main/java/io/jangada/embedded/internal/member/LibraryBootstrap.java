@@ -11,6 +11,7 @@ import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.embedded.internal.host.HostApplication;
 import io.jangada.embedded.internal.host.HostEnvironment;
+import io.jangada.embedded.internal.host.ListenProbe;
 import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.node.DurableStateMachine.Position;
@@ -27,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.System.Logger.Level;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -259,19 +259,8 @@ public final class LibraryBootstrap implements MemberBootstrap, HostApplication<
             url = settings.urls().toUrl("the listen address", PeerUrls.toAddress(own.getFirst()));
         }
         Address listen = PeerUrls.parse(url).resolved();
-        checkCanListen(listen);
+        ListenProbe.check(listen);
         return listen;
-    }
-
-    /** A port that is taken must fail the start before the directory records the address. */
-    private static void checkCanListen(Address listen) throws IOException {
-        try (ServerSocket probe = new ServerSocket()) {
-            probe.setReuseAddress(true);
-            probe.bind(listen.socket());
-        } catch (IOException unusable) {
-            throw new IOException(
-                    "cannot listen on " + listen + ": " + unusable.getMessage(), unusable);
-        }
     }
 
     /** Only for a new directory: later the member may have moved to another address. */
