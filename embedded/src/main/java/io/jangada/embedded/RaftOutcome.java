@@ -100,6 +100,7 @@ public sealed interface RaftOutcome<R> {
      * No member has applied this proposal, and none ever will.
      *
      * @param message one line for a log, whose wording may change
+     * @param <R> the result type of the state machine
      */
     record Rejected<R>(FailureReason reason, String message) implements RaftOutcome<R> {}
 
@@ -108,6 +109,7 @@ public sealed interface RaftOutcome<R> {
      * twice, unless the retry has the same request id in a session.
      *
      * @param message one line for a log, whose wording may change
+     * @param <R> the result type of the state machine
      */
     record Unknown<R>(FailureReason reason, String message) implements RaftOutcome<R> {}
 }

@@ -11,6 +11,7 @@ public sealed interface Outcome<R> {
      *
      * @param index the command's index in the Raft log
      * @param result the value that this member's {@link StateMachine#apply} returned
+     * @param <R> the result type of the state machine
      */
     record Applied<R>(long index, R result) implements Outcome<R> {}
 
@@ -23,6 +24,8 @@ public sealed interface Outcome<R> {
      * proposal, so it may apply the command twice. Retry then only if the command is idempotent, or
      * if the state machine recognizes repeats, for example by a request id in the command. For
      * every other reason the command is never applied, and a retry is safe.
+     *
+     * @param <R> the result type of the state machine
      */
     record Refused<R>(Reason why) implements Outcome<R> {}
 }

@@ -20,6 +20,7 @@ public sealed interface SessionOutcome<R> {
      *
      * @param index the log index at which it was applied, which is the same for every attempt
      * @param repeated true if another attempt applied it, and the result comes from the cache
+     * @param <R> the result type of the state machine
      */
     record Applied<R>(long index, R result, boolean repeated) implements SessionOutcome<R> {}
 
@@ -30,16 +31,23 @@ public sealed interface SessionOutcome<R> {
      * @param index the log index at which the command was applied
      * @param summary what {@link io.jangada.node.session.ResultCodec#summarize} returned; empty if
      *     that failed, or if a {@link DurableStateMachine} no longer had the result at a restart
+     * @param <R> the result type of the state machine
      */
     record ResponseUnavailable<R>(long index, Bytes summary) implements SessionOutcome<R> {}
 
-    /** This attempt did not run the command, and repeating it does not help. */
+    /**
+     * This attempt did not run the command, and repeating it does not help.
+     *
+     * @param <R> the result type of the state machine
+     */
     record Rejected<R>(SessionError error) implements SessionOutcome<R> {}
 
     /**
      * This attempt got no answer. Retrying with the same id, at any member, is always safe. A
      * reason such as {@link Reason#BUSY} says that this attempt had no effect, but an earlier one
      * may have had.
+     *
+     * @param <R> the result type of the state machine
      */
     record Failed<R>(Reason reason) implements SessionOutcome<R> {}
 }
