@@ -54,7 +54,8 @@ public final class StandbyBench {
             peak.compact();
             BenchOutput.progress(BenchOutput.format("half of etcd's peak is %,.0f puts/s", rate));
             try (var standby = ClusterCopies.startStandby(etcd, directory)) {
-                BenchOutput.progress("warm-up: " + offer(etcd, standby, rate, warmUpSeconds));
+                double lag = offer(etcd, standby, rate, warmUpSeconds).lagMillis();
+                BenchOutput.progress(BenchOutput.format("lag after the warm-up: %,.0f ms", lag));
                 Following measured = offer(etcd, standby, rate, seconds);
                 BenchOutput.progress(runStandbyCommand(standby, "verify"));
                 return measured;
