@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.client.Client;
 import io.jangada.client.Maintenance.Alarm;
+import io.jangada.e2e.membership.JoiningMember;
 import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.LogFiles;
@@ -124,6 +125,37 @@ final class ConsistencyCheckIT {
         assertThat(cluster.member(1).log()).doesNotContain(SET_ASIDE);
     }
 
+    /** The runbook "Stores that differ", where no two stores agree and only m0's is right. */
+    @Test
+    void rightStoreSurvivesIfAllWrongMembersAreRemovedBeforeOneIsAdded() throws IOException {
+        start();
+        client.put("key", "value");
+        long[] ids = IntStream.of(ALL).mapToLong(this::memberId).toArray();
+        IntStream.of(ALL).forEach(this::stop);
+        StoreFiles.putBehindTheLog(cluster.data(1), PLANTED, "one");
+        StoreFiles.putBehindTheLog(cluster.data(2), PLANTED, "two");
+        server.add(FREQUENT_CHECKS);
+        IntStream.of(ALL).forEach(this::launch);
+        cluster.member(0).awaitLine("none has a majority of the voters");
+
+        cluster.removeMember(ids[2]);
+        cluster.removeMember(ids[1]);
+        try (var joiner = new JoiningMember("new", cluster.directory(), FREQUENT_CHECKS);
+                Client fresh = Client.builder().endpoints(List.of(joiner.endpoint())).build()) {
+            cluster.awaitServing(0);
+            var _ = joiner.add(cluster.client(0), false);
+            joiner.start(EndToEndCluster.name(0) + "=" + cluster.peer(0));
+            joiner.awaitServing();
+            assertThat(fresh.get("key")).isPresent();
+            assertThat(fresh.get(PLANTED)).isEmpty();
+            assertThat(cluster.member(0).log()).doesNotContain(SET_ASIDE);
+        }
+    }
+
+    private long memberId(int member) {
+        return cluster.status(member).orElseThrow().header().memberId();
+    }
+
     private void start(String... flags) throws IOException {
         server.addAll(List.of(flags));
         cluster.startAll(server);
@@ -134,9 +166,13 @@ final class ConsistencyCheckIT {
         }
     }
 
-    private void stopAndPlant(int member) {
+    private void stop(int member) {
         cluster.member(member).signal("TERM");
         cluster.member(member).awaitExit();
+    }
+
+    private void stopAndPlant(int member) {
+        stop(member);
         StoreFiles.putBehindTheLog(cluster.data(member), PLANTED, "value");
     }
 
