@@ -25,6 +25,12 @@ final class SimConnection implements SourceConnection {
     private final long process;
     private boolean isBroken;
 
+    /** The log's end at the latest linearizable read, or 0 before the first. */
+    private long indexAtRead;
+
+    /** The outdated index that the status shows until the next read, or 0 if it is current. */
+    private long lateIndex;
+
     SimConnection(SimSource source) {
         this.source = source;
         data = source.current();
@@ -58,12 +64,16 @@ final class SimConnection implements SourceConnection {
 
     @Override
     public CompletableFuture<Position> position() {
-        return call(() -> new Position(data.clusterId, data.store.revision()));
+        return call(() -> {
+            lateIndex = source.lateStatus.happens(source.lateStatusRate) ? indexAtRead : 0;
+            indexAtRead = data.index;
+            return new Position(data.clusterId, data.store.revision());
+        });
     }
 
     @Override
     public CompletableFuture<LogEnd> logEnd() {
-        return call(() -> new LogEnd(data.term, data.index));
+        return call(() -> new LogEnd(data.term, lateIndex > 0 ? lateIndex : data.index));
     }
 
     @Override

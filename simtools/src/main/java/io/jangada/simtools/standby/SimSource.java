@@ -35,6 +35,11 @@ final class SimSource implements Source {
     /** The most events that a response may have. */
     final long responseEventsMax;
 
+    /** Decides when the status is published later than a read shows the store. */
+    final Choice lateStatus;
+
+    final double lateStatusRate;
+
     private final long pauseNanos;
     private final double compactions;
     private final double failures;
@@ -57,6 +62,8 @@ final class SimSource implements Source {
         pauseNanos = choice.spread(100_000_000, 1_500_000_000);
         compactions = choice.logUniform(0.005, 0.3);
         failures = choice.logUniform(0.0005, 0.02);
+        lateStatus = cluster.choice("late status", 0);
+        lateStatusRate = lateStatus.happens(0.3) ? 0.3 : 0;
         writer = new SourceWriter(original, choice, "");
         writer.writePermanentKey();
         for (long left = choice.spread(1, 60); left > 0; left--) {

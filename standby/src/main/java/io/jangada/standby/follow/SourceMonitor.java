@@ -61,18 +61,37 @@ final class SourceMonitor {
         long startMillis = link.context.wallClock().millis();
         return link.ask(SourceConnection::logEnd)
                 .thenCompose(before ->
-                        link.ask(SourceConnection::position)
-                                .thenCompose(position ->
-                                        link.ask(SourceConnection::logEnd)
-                                                .thenApply(after -> {
-                                                    if (link.state().hasCopy()) {
-                                                        requireContinuation(
-                                                                known, ownRevision, position);
-                                                        requireSameLog(known, position, after);
-                                                    }
-                                                    record(position, before, startMillis);
-                                                    return position.revision();
-                                                })));
+                        askPosition(known, ownRevision)
+                                .thenApply(position -> {
+                                    record(position, before, startMillis);
+                                    return position.revision();
+                                }));
+    }
+
+    private CompletableFuture<Position> askPosition(SourceMark known, long ownRevision) {
+        return link.ask(SourceConnection::position)
+                .thenCompose(position ->
+                        askLogEndAfter(position, known)
+                                .thenApply(after -> {
+                                    if (link.state().hasCopy()) {
+                                        requireContinuation(known, ownRevision, position);
+                                        requireSameLog(known, position, after);
+                                    }
+                                    return position;
+                                }));
+    }
+
+    /**
+     * A Jangada member may publish its status after a read has shown the newer store, but does so
+     * before it serves another linearizable read. A log that looks new is therefore asked again.
+     */
+    private CompletableFuture<LogEnd> askLogEndAfter(Position position, SourceMark known) {
+        return link.ask(SourceConnection::logEnd)
+                .thenCompose(end ->
+                        isSameLog(known, position, end)
+                                ? CompletableFuture.completedFuture(end)
+                                : link.ask(SourceConnection::position)
+                                        .thenCompose(_ -> link.ask(SourceConnection::logEnd)));
     }
 
     static void requireContinuation(SourceMark known, long ownRevision, Position position) {
@@ -90,9 +109,13 @@ final class SourceMonitor {
         }
     }
 
+    private static boolean isSameLog(SourceMark known, Position position, LogEnd after) {
+        return after.term() >= known.term()
+                && after.index() - position.revision() >= known.logSurplus();
+    }
+
     private static void requireSameLog(SourceMark known, Position position, LogEnd after) {
-        if (after.term() < known.term()
-                || after.index() - position.revision() < known.logSurplus()) {
+        if (!isSameLog(known, position, after)) {
             throw StandbyException.diverged(
                     "the source's Raft log has begun again: it is at index %d of term %d, with revision %d"
                             .formatted(after.index(), after.term(), position.revision()));

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 public interface SourceConnection extends AutoCloseable {
     record Position(long clusterId, long revision) {}
 
-    /** The term and the commit index of the member's Raft log. */
+    /** The term and the commit index of the member's Raft log; may trail the latest read. */
     record LogEnd(long term, long index) {}
 
     /**
