@@ -45,6 +45,7 @@ public final class Protocol {
     private final LogRepairRules repairs;
     private final CopySearch search;
     private final PromotionGate promotions;
+    private final QuorumLossRule quorumLosses;
     private final LogRebase rebase;
     private Startup startup = Startup.DONE;
 
@@ -55,6 +56,7 @@ public final class Protocol {
         this.repairs = new LogRepairRules(state);
         this.search = new CopySearch(state);
         this.promotions = new PromotionGate(state);
+        this.quorumLosses = new QuorumLossRule(state);
         this.rebase = new LogRebase(state, forced);
     }
 
@@ -110,9 +112,11 @@ public final class Protocol {
                     state.handOvers.review(own, unrepaired || !state.hasUsableState());
                 }
             }
-            case ProtocolInput.HeartbeatsUnanswered() ->
-                    state.stepDown(
-                            "no quorum answers its heartbeats; check its links to the others");
+            case ProtocolInput.HeartbeatsUnanswered() -> {
+                boolean led = state.isLeader();
+                state.stepDown("no quorum answers its heartbeats; check its links to the others");
+                quorumLosses.afterQuorumCheck(led);
+            }
             case ProtocolInput.CommitStalled stall -> state.stalledCommits.review(stall);
             case ProtocolInput.Transfer transfer ->
                     state.transfers.request(transfer.id(), transfer.to());
@@ -140,7 +144,9 @@ public final class Protocol {
 
     private void onTurnStarted(boolean tick) {
         if (tick && !holdsElectionTimer(state.facts.admission())) {
+            boolean led = state.isLeader();
             state.step(new Input.Tick(coreTime(state.facts.now())));
+            quorumLosses.afterQuorumCheck(led);
         }
         if (!state.mayVote() && state.isLeader()) {
             state.step(new Input.QuorumSilent());

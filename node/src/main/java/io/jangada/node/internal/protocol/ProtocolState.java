@@ -24,6 +24,9 @@ import java.util.List;
  * the core passes the rules here before it leaves the protocol.
  */
 final class ProtocolState {
+    /** How long a former leader lets the others campaign first, and declines transfers. */
+    private static final int HOLD_TIMEOUTS = 10;
+
     final Raft raft;
     final ProtocolSettings settings;
     final RuleTimers timers = new RuleTimers();
@@ -180,6 +183,10 @@ final class ProtocolState {
             warn("the leader steps down: " + reason);
             step(new Input.QuorumSilent());
         }
+    }
+
+    void letOthersCampaignFirst() {
+        timers.start(RuleTimer.GAVE_WAY, HOLD_TIMEOUTS * timeoutNanos * quiescence.slowdown());
     }
 
     void inform(String text) {

@@ -32,6 +32,8 @@ public enum RuleTimer {
     GAVE_WAY,
     /** Until it again gives way after the shortest wait. */
     GAVE_WAY_BACKOFF,
+    /** Until a leader's next loss of its quorum no longer counts as a repeated one. */
+    QUORUM_LOST,
     /** Until an unfit leader tries all successors again. */
     UNFIT_BACKOFF,
     /** Until a leader tries to hand over to a higher priority. */

@@ -24,9 +24,6 @@ final class StalledCommitRule {
 
     private static final int BACKOFF_TIMEOUTS = 320;
 
-    /** How long the former leader lets the others campaign first, and declines transfers. */
-    private static final int HOLD_TIMEOUTS = 10;
-
     private final ProtocolState state;
     private final FollowerReports reports;
 
@@ -81,7 +78,7 @@ final class StalledCommitRule {
         long timeoutNanos = state.timeoutNanos * state.quiescence.slowdown();
         barrier = Barrier.NONE;
         doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
-        state.timers.start(RuleTimer.GAVE_WAY, HOLD_TIMEOUTS * timeoutNanos);
+        state.letOthersCampaignFirst();
         state.timers.start(RuleTimer.GAVE_WAY_BACKOFF, BACKOFF_TIMEOUTS * timeoutNanos);
         state.stepDown(
                 "it has committed nothing for %d ms, and its followers answer heartbeats but receive no entries; check its links to them, and their MTU"
