@@ -51,8 +51,8 @@ record RowResult(
     /** Each run has eight power cuts, which makes 10,000 in all. */
     private static final int POWER_RUNS = 1_250;
 
-    /** Each run requests 80 membership changes. */
-    private static final int CHANGE_RUNS = 260;
+    /** Each run requests 20 membership changes, of which about nine are possible. */
+    private static final int CHANGE_RUNS = 1_250;
 
     /** Each run aims six or more crashes at each activity, so that at least 1,000 hit each one. */
     private static final int INSIDE_RUNS = 200;

@@ -22,15 +22,18 @@ import java.util.stream.Stream;
 public final class MembershipChurnRow extends SeededRow {
     private static final long MS = 1_000_000;
 
-    /** The changes requested in each run. Some are not possible when their time comes. */
-    private static final int CHANGES_PER_RUN = 80;
+    /**
+     * The changes requested in each run. Some are not possible when their time comes. A removed id
+     * cannot be added again, so a longer run would soon have no members left to change.
+     */
+    private static final int CHANGES_PER_RUN = 20;
 
     private static final String DONE = "change ends done";
     private static final String CRASHES = "took effect Crash";
     private static final String LEADERS = "leaders elected";
 
     /**
-     * @param runs the number of runs, each of which requests 80 changes
+     * @param runs the number of runs, each of which requests 20 changes
      */
     public MembershipChurnRow(int runs) {
         super(
