@@ -69,6 +69,22 @@ class ReadinessTest {
     }
 
     @Test
+    void namesTheStageOfALeaderWhoseStateMachineSticksBeforeItHasCaughtUp() {
+        world = new VirtualCluster(1, 1);
+        write(world.leader());
+        VirtualMember restarted = world.restart(world.leader());
+        restarted.applying = false;
+        until(restarted, () -> restarted.member.readiness().stage().isPresent());
+
+        Readiness stuck = restarted.member.readiness();
+        assertThat(stuck.cause()).isSameAs(Cause.CATCHING_UP);
+        assertThat(stuck.stage()).contains(Readiness.Stage.APPLY);
+        assertThat(stuck.reason()).contains("the state machine is stuck");
+        restarted.applying = true;
+        awaitCause(restarted, Cause.NONE);
+    }
+
+    @Test
     void followsALagAPartitionARefusalAndTheStop() {
         world.guarded = true;
         VirtualMember follower = world.restart(world.follower());

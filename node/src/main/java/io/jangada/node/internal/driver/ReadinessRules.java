@@ -88,10 +88,11 @@ public record ReadinessRules(
         if (stall != null && stall.stage() != Stage.APPLY) {
             return Readiness.notReady(Cause.STALLED, stall.stage(), stall.describe());
         }
-        if (stall != null && (driver.isBehind() || startup.isOpen())) {
-            // Released programs know a stuck state machine by this cause.
+        if (stall != null) {
+            // Released programs know a stuck state machine by these causes.
+            Cause cause = driver.isBehind() || startup.isOpen() ? Cause.BEHIND : Cause.CATCHING_UP;
             return Readiness.notReady(
-                    Cause.BEHIND, Stage.APPLY, stall.describe() + "; " + describeWait(status));
+                    cause, Stage.APPLY, stall.describe() + "; " + describeWait(status));
         }
         if (driver.isBehind()) {
             return Readiness.notReady(
