@@ -141,6 +141,9 @@ final class SessionCalls {
         switch (answer) {
             case Answer.Got(SessionOutcome.Applied<Result> applied) ->
                     write.onResponse(applied.index(), applied.result(), applied.repeated());
+            case Answer.Got(SessionOutcome.ResponseUnavailable<Result> applied)
+                    when applied.summary().isEmpty() && lifetimes.isResultLost(applied.index()) ->
+                    write.onResultLost(applied.index());
             case Answer.Got(SessionOutcome.ResponseUnavailable<Result> applied) ->
                     count(
                             write.onSummary(applied.index(), applied.summary())

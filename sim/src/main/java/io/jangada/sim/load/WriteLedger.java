@@ -82,6 +82,15 @@ final class WriteLedger {
             return effect.cacheable();
         }
 
+        /** Checks "applied" from a member that has lost the result with a corrupt checkpoint. */
+        void onResultLost(long index) {
+            if (effect == null || effect.index() != index) {
+                report("was reported as applied at entry %d, where it was not".formatted(index));
+            } else {
+                onAttemptWithoutEffect();
+            }
+        }
+
         private void reportOtherResponse(long index, Result told) {
             String truth =
                     effect == null

@@ -90,6 +90,11 @@ public final class SessionLifetimeCheck {
                 now, world.hosts().stream().mapToLong(host -> host.clock.read(now)).toArray());
     }
 
+    /** Whether a corrupt checkpoint has ended the life of the result at {@code index} early. */
+    public boolean isResultLost(long index) {
+        return world.lostResults().contains(index);
+    }
+
     /** Records that a request to open a session, sent at {@code sent}, has returned {@code id}. */
     public void onOpened(SessionId id, Duration timeout, Moment sent) {
         Session session = new Session(id, timeout, sent);

@@ -8,12 +8,15 @@ import io.jangada.raft.Bytes;
 import io.jangada.raft.Output;
 import io.jangada.sim.internal.cluster.CoreStep;
 import io.jangada.sim.internal.cluster.Extension;
+import io.jangada.sim.internal.cluster.LostResults;
 import io.jangada.sim.internal.cluster.MonitoredStateMachine;
 import io.jangada.sim.internal.cluster.SimHost;
 import io.jangada.sim.internal.cluster.SimWorld;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
@@ -29,6 +32,12 @@ final class SessionTableCheck implements Extension {
     private static final int ROW_BYTES = 64;
 
     private record Request(SessionId session, long sequence) {}
+
+    /**
+     * @param lastUses each session's last used index
+     * @param withoutResult the indexes of the requests that have neither a summary nor a response
+     */
+    private record Contents(Map<SessionId, Long> lastUses, List<Long> withoutResult) {}
 
     private final SimWorld<?> world;
     private final SessionLifetimeCheck lifetimes;
@@ -101,13 +110,16 @@ final class SessionTableCheck implements Extension {
     }
 
     private void checkTable(SimHost<?> host, long index, Bytes table) {
+        if (lacksLostResult(table)) {
+            return;
+        }
         CRC32C checksum = new CRC32C();
         checksum.update(table.buffer());
         long digest = (long) table.size() << Integer.SIZE | checksum.getValue();
         Long known = tableDigests.putIfAbsent(index, digest);
         if (known == null) {
             if (index >= highestApplied) {
-                lifetimes.onTable(index, lastUses(table));
+                lifetimes.onTable(index, parse(table).lastUses());
             }
         } else if (known != digest) {
             report(
@@ -118,22 +130,35 @@ final class SessionTableCheck implements Extension {
         }
     }
 
-    /** Returns each session's last used index. It reads the format with its own code. */
-    private static Map<SessionId, Long> lastUses(Bytes table) {
-        Map<SessionId, Long> sessions = new LinkedHashMap<>();
+    /** Such a table differs from the others until its session forgets the request. */
+    private boolean lacksLostResult(Bytes table) {
+        LostResults lost = world.lostResults();
+        return !lost.isEmpty() && parse(table).withoutResult().stream().anyMatch(lost::contains);
+    }
+
+    /** Reads the format with its own code. */
+    private static Contents parse(Bytes table) {
+        Contents contents = new Contents(new LinkedHashMap<>(), new ArrayList<>());
         ByteBuffer from = table.buffer();
         while (from.hasRemaining()) {
             SessionId id = new SessionId(from.getLong(), from.getLong());
             skip(from, Integer.BYTES); // the timeout
-            sessions.put(id, from.getLong());
+            contents.lastUses().put(id, from.getLong());
             skip(from, Long.BYTES); // the first incomplete sequence number
             for (int requests = from.getInt(); requests > 0; requests--) {
-                skip(from, 3 * Long.BYTES); // the sequence number, index and fingerprint
-                skip(from, from.get()); // the summary
-                skip(from, Math.max(0, from.getInt())); // the response
+                skip(from, Long.BYTES); // the sequence number
+                long index = from.getLong();
+                skip(from, Long.BYTES); // the fingerprint
+                int summaryBytes = from.get();
+                skip(from, summaryBytes);
+                int responseBytes = from.getInt();
+                skip(from, Math.max(0, responseBytes));
+                if (summaryBytes == 0 && responseBytes < 0) {
+                    contents.withoutResult().add(index);
+                }
             }
         }
-        return sessions;
+        return contents;
     }
 
     private static void skip(ByteBuffer from, int bytes) {

@@ -33,6 +33,13 @@ final class DurableWorkloadsTest {
         assertThat(second.coverage().counts()).isEqualTo(first.coverage().counts());
     }
 
+    /** In this seed a member loses the results of two requests with a corrupt checkpoint. */
+    @Test
+    void resultsThatACorruptCheckpointHeldMayBeMissing() {
+        Scene scene = Draw.scene(Family.SWARM, 75, SeedRunner.FAULT_PHASE_NANOS);
+        assertThat(WorkloadKind.DURABLE.world(scene).run().violation()).isNull();
+    }
+
     /** Stops at the first seed that completes the list, so a change of the traces does no harm. */
     @ParameterizedTest
     @EnumSource(names = {"DURABLE", "DURABLE_DATABASE", "DURABLE_SESSIONS"})

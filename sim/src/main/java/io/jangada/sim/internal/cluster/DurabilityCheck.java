@@ -275,6 +275,14 @@ public final class DurabilityCheck {
         }
     }
 
+    void onResultsDiscarded(long upTo) {
+        world.lostResults().onDiscarded(host, upTo);
+    }
+
+    void onResultMissing(long requestIndex) {
+        world.lostResults().onMissing(host, requestIndex);
+    }
+
     void count(DurableCase reached) {
         world.count(reached.label());
     }

@@ -243,12 +243,15 @@ final class MonitoredDurableMachine<R> extends MonitoredStateMachine<R>
         Bytes result = machine.savedResult(index);
         if (result != null) {
             check.count(DurableCase.SAVED_RESULT_READ);
+        } else {
+            check.onResultMissing(index);
         }
         return result;
     }
 
     @Override
     public void discardResults(long index) {
+        check.onResultsDiscarded(index);
         machine.discardResults(index);
     }
 }

@@ -45,6 +45,7 @@ public final class SimWorld<R> {
     private final CodecRoundTrip codec;
     private final HandshakeSimulation handshakes;
     private final BitRotInjector bitRot;
+    private final LostResults lostResults = new LostResults();
     private final Members members;
     private final List<SimHost<R>> hosts = new ArrayList<>();
     private final StateCoverage stateCoverage;
@@ -295,6 +296,10 @@ public final class SimWorld<R> {
 
     CrashRecoveryCheck recoveryCheck() {
         return recoveryCheck;
+    }
+
+    public LostResults lostResults() {
+        return lostResults;
     }
 
     BitRotInjector bitRot() {
