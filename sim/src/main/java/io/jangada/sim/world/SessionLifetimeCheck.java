@@ -90,7 +90,7 @@ public final class SessionLifetimeCheck {
                 now, world.hosts().stream().mapToLong(host -> host.clock.read(now)).toArray());
     }
 
-    /** Whether a corrupt checkpoint has ended the life of the result at {@code index} early. */
+    /** Whether a member has lost the result at {@code index} with a corrupt checkpoint. */
     public boolean isResultLost(long index) {
         return world.lostResults().contains(index);
     }

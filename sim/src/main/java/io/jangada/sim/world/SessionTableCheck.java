@@ -130,7 +130,7 @@ final class SessionTableCheck implements Extension {
         }
     }
 
-    /** Such a table differs from the others until its session forgets the request. */
+    /** A table that lacks a lost result differs until its session forgets that request. */
     private boolean lacksLostResult(Bytes table) {
         LostResults lost = world.lostResults();
         return !lost.isEmpty() && parse(table).withoutResult().stream().anyMatch(lost::contains);

@@ -32,7 +32,7 @@ public enum RuleTimer {
     GAVE_WAY,
     /** Until it again gives way after the shortest wait. */
     GAVE_WAY_BACKOFF,
-    /** Until a leader's next loss of its quorum no longer counts as a repeated one. */
+    /** Until losing the quorum again no longer counts as a repeat. */
     QUORUM_LOST,
     /** Until an unfit leader tries all successors again. */
     UNFIT_BACKOFF,
