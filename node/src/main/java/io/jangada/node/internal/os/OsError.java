@@ -2,7 +2,6 @@ package io.jangada.node.internal.os;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.List;
 import java.util.Locale;
 
 /**
@@ -53,16 +52,27 @@ public enum OsError {
     }
 
     /**
-     * Whether {@code message} quotes this error. The first call that finds no English text reads
-     * the translations from disk, so this is for the handling of failures only.
+     * Whether {@code message} quotes this error. The first call whose message may be in another
+     * language reads the translations from disk, so this is for the handling of failures only.
      */
     public boolean isQuotedIn(@Nullable String message) {
         if (message == null) {
             return false;
         }
         String lowerCase = message.toLowerCase(Locale.ROOT);
-        return List.of(text, variant).stream()
-                        .anyMatch(english -> lowerCase.contains(english.toLowerCase(Locale.ROOT)))
-                || OsErrorTranslations.ofHost().isQuotedIn(lowerCase, this);
+        return lowerCase.contains(text.toLowerCase(Locale.ROOT))
+                || lowerCase.contains(variant.toLowerCase(Locale.ROOT))
+                || (!endsWithEnglishError(message)
+                        && OsErrorTranslations.ofHost().isQuotedIn(lowerCase, this));
+    }
+
+    /** Reading the translations takes tens of milliseconds, which would delay a member's stop. */
+    private static boolean endsWithEnglishError(String message) {
+        for (OsError error : values()) {
+            if (message.endsWith(error.text)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -115,6 +115,25 @@ final class OsErrorTest {
         assertThat(output).startsWith("full: ").endsWith("no dispositivo");
     }
 
+    /** Reading the catalogs takes tens of milliseconds, in which a failed member has to stop. */
+    @ParameterizedTest
+    @CsvSource({"/data/vote: Input/output error, false", "/data/vote: Erro de entrada/saída, true"})
+    void readsTheCatalogsOnlyIfTheErrorIsNotInEnglish(String message, boolean reads)
+            throws Exception {
+        String loadedClasses =
+                run(
+                        Map.of(),
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-verbose:class",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Classifier.class.getName(),
+                        message);
+
+        assertThat(loadedClasses.contains(OsErrorTranslations.class.getName())).isEqualTo(reads);
+    }
+
     private static String run(Map<String, String> environment, String... command) throws Exception {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().clear();
@@ -123,6 +142,14 @@ final class OsErrorTest {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();
         return output;
+    }
+
+    static final class Classifier {
+        private Classifier() {}
+
+        public static void main(String[] arguments) {
+            System.out.println(DiskErrors.classify(new IOException(arguments[0])));
+        }
     }
 
     static final class FullDeviceWriter {
