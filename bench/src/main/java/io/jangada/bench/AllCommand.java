@@ -57,6 +57,7 @@ final class AllCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        requireAotCache();
         var page = new PerformancePage(Path.of(System.getProperty("jangada.root")));
         String commit = commit(page.root());
         String machine = machine();
@@ -94,6 +95,16 @@ final class AllCommand implements Callable<Integer> {
             }
         }
         return failures;
+    }
+
+    /** The launcher names the cache if it fits the jars, which a run of the tests replaces. */
+    private static void requireAotCache() throws IOException {
+        if (System.getProperty("jangada.aotCache") == null) {
+            throw new IOException(
+                    "the members have no AOT cache, so their figures would not be those of a"
+                            + " release; remove target/built and run again without"
+                            + " JANGADA_NO_BUILD");
+        }
     }
 
     private void requireKnownNames(List<PageTable> tables) {

@@ -190,4 +190,9 @@ final class AllCommandTest {
                             "<!-- end " + table.name() + " -->");
         }
     }
+
+    @Test
+    void recordsNothingWithoutTheAotCache() {
+        assertThatThrownBy(new AllCommand()::call).hasMessageContaining("no AOT cache");
+    }
 }
