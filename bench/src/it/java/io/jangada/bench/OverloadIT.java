@@ -107,6 +107,7 @@ class OverloadIT {
                 entry("huge values", greedy.puts()),
                 entry("answers not read", greedy.unreadRequests()),
                 entry("watches", (long) WatchingClients.WATCHES),
+                entry("streams moved", watching.moves()),
                 entry("changes heard", watching.changes()));
     }
 }

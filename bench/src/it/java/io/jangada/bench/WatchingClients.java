@@ -4,13 +4,8 @@ import com.google.protobuf.ByteString;
 
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
-import io.jangada.api.etcdserverpb.WatchCreateRequest;
-import io.jangada.api.etcdserverpb.WatchGrpc;
-import io.jangada.api.etcdserverpb.WatchRequest;
-import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.bench.cluster.Polling;
 import io.jangada.bench.cluster.ProcessCluster;
 import io.jangada.bench.scenario.OverloadBench;
@@ -20,14 +15,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 /**
  * Watches 10,000 keys across all members, one watcher for each key, while one client changes the
- * keys in turn. Checks that every acknowledged change is delivered.
+ * keys in turn. Checks that every acknowledged change is delivered once.
  */
-final class WatchingClients implements OverloadBench.BackgroundClients {
+final class WatchingClients
+        implements OverloadBench.BackgroundClients, ResumingWatchStream.Listener {
     static final int WATCHES = 10_000;
 
     private static final int STREAMS = 30;
@@ -35,10 +31,9 @@ final class WatchingClients implements OverloadBench.BackgroundClients {
     private static final long PAUSE_NANOS = 20_000_000;
 
     private final List<ManagedChannel> channels = new ArrayList<>();
-    private final AtomicInteger watches = new AtomicInteger();
+    private final List<ResumingWatchStream> streams = new ArrayList<>();
 
-    /** The reasons for which streams or watchers ended prematurely. */
-    private final Set<String> ended = ConcurrentHashMap.newKeySet();
+    private final Set<String> failures = ConcurrentHashMap.newKeySet();
 
     /** The revisions of the events received. */
     private final Set<Long> received = ConcurrentHashMap.newKeySet();
@@ -53,16 +48,16 @@ final class WatchingClients implements OverloadBench.BackgroundClients {
             channels.add(cluster.connect(i));
         }
         for (int i = 0; i < STREAMS; i++) {
-            StreamObserver<WatchRequest> stream =
-                    WatchGrpc.newStub(channels.get(i % channels.size())).watch(new Listener());
-            for (int key = i; key < WATCHES; key += STREAMS) {
-                stream.onNext(
-                        WatchRequest.newBuilder()
-                                .setCreateRequest(WatchCreateRequest.newBuilder().setKey(key(key)))
-                                .build());
-            }
+            List<ByteString> keys =
+                    IntStream.iterate(i, key -> key < WATCHES, key -> key + STREAMS)
+                            .mapToObj(WatchingClients::key)
+                            .toList();
+            streams.add(new ResumingWatchStream(channels, i % channels.size(), keys, this));
         }
-        Polling.untilTrue("not all watches were created", () -> watches.get() == WATCHES);
+        streams.forEach(ResumingWatchStream::open);
+        Polling.untilTrue(
+                "not all watches were created",
+                () -> streams.stream().allMatch(ResumingWatchStream::hasCreatedAll));
         writer.start();
     }
 
@@ -70,26 +65,16 @@ final class WatchingClients implements OverloadBench.BackgroundClients {
         return ByteString.copyFromUtf8("watched/" + number);
     }
 
-    private final class Listener implements StreamObserver<WatchResponse> {
-        @Override
-        public void onNext(WatchResponse response) {
-            if (response.getCanceled()) {
-                ended.add("cancelled: " + response);
-            } else if (response.getCreated()) {
-                watches.incrementAndGet();
-            }
-            response.getEventsList().forEach(event -> received.add(event.getKv().getModRevision()));
+    @Override
+    public void onEvent(long revision) {
+        if (!received.add(revision)) {
+            failures.add("revision %d was delivered twice".formatted(revision));
         }
+    }
 
-        @Override
-        public void onError(Throwable failure) {
-            ended.add(failure.toString());
-        }
-
-        @Override
-        public void onCompleted() {
-            ended.add("completed");
-        }
+    @Override
+    public void onFailure(String reason) {
+        failures.add(reason);
     }
 
     private void change() {
@@ -118,9 +103,14 @@ final class WatchingClients implements OverloadBench.BackgroundClients {
         return acknowledged.size();
     }
 
+    /** Returns how often a member ended a stream, which then resumed on another. */
+    long moves() {
+        return streams.stream().mapToLong(ResumingWatchStream::moves).sum();
+    }
+
     private boolean isAllReceived() {
-        if (!ended.isEmpty()) {
-            throw new IllegalStateException("some watches ended prematurely: " + ended);
+        if (!failures.isEmpty()) {
+            throw new IllegalStateException("some watches failed: " + failures);
         }
         return received.containsAll(acknowledged);
     }
@@ -135,6 +125,7 @@ final class WatchingClients implements OverloadBench.BackgroundClients {
         } catch (InterruptedException stopped) {
             throw new IllegalStateException(stopped);
         } finally {
+            streams.forEach(ResumingWatchStream::stop);
             channels.forEach(ManagedChannel::shutdownNow);
         }
     }

@@ -110,24 +110,29 @@ public enum RealProcessRow {
                             "most ms until all serve");
             case OVERLOAD ->
                     format(
-                                    counts,
-                                    "%,d %% of peak goodput at tenfold load (the mean of %,d"
-                                        + " rounds, which gave %,d to %,d %%), alongside %,d values"
-                                        + " of 1.5 MiB and %,d unread responses; %,d transactions"
-                                        + " rejected, no leader change, at most %,d MiB resident in"
-                                        + " a member with a 512 MiB heap; %,d watches received all"
-                                        + " %,d changes",
-                                    "percent of the peak",
-                                    "rounds",
-                                    "percent in the worst round",
-                                    "percent in the best round",
-                                    "huge values",
-                                    "answers not read",
-                                    "refused",
-                                    "MiB resident",
-                                    "watches",
-                                    "changes heard")
-                            + controlSummary(counts);
+                            counts,
+                            "%,d %% of peak goodput at tenfold load (the mean of %,d rounds, which"
+                                + " gave %,d to %,d %%), alongside %,d values of 1.5 MiB and %,d"
+                                + " unread responses; %,d transactions rejected, no leader change,"
+                                + " at most %,d MiB resident in a member with a 512 MiB heap; %,d"
+                                + " watches received all %,d changes, and their streams moved to"
+                                + " another member %,d times; the worst measurement had %,d %% of"
+                                + " the best goodput (%,d %% before the correction), and the"
+                                + " control's lowest speed was %,d %% of its highest",
+                            "percent of the peak",
+                            "rounds",
+                            "percent in the worst round",
+                            "percent in the best round",
+                            "huge values",
+                            "answers not read",
+                            "refused",
+                            "MiB resident",
+                            "watches",
+                            "changes heard",
+                            "streams moved",
+                            "worst percent of the best",
+                            "uncorrected worst percent",
+                            "control's worst percent");
             case HOSTILE_TRAFFIC ->
                     format(
                             counts,
@@ -154,19 +159,6 @@ public enum RealProcessRow {
                                     count(counts, "puts repeated"),
                                     count(counts, "most ms for a put and its event"));
         };
-    }
-
-    private static String controlSummary(Map<String, Long> counts) {
-        return !counts.containsKey("control's worst percent")
-                ? "; measured without a control"
-                : format(
-                        counts,
-                        "; the worst measurement had %,d %% of the best goodput (%,d %% before the"
-                                + " correction), and the control's lowest speed was %,d %% of its"
-                                + " highest",
-                        "worst percent of the best",
-                        "uncorrected worst percent",
-                        "control's worst percent");
     }
 
     String title() {

@@ -534,11 +534,11 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Opens a connection with a small flow-control window, so that unread responses stay on the
-     * server.
+     * Opens a connection with a small flow-control window that never grows, so that unread
+     * responses stay on the server.
      */
     public ManagedChannel connectWithSmallWindow(int index) {
-        return channelBuilder(index).initialFlowControlWindow(SMALL_WINDOW_BYTES).build();
+        return channelBuilder(index).flowControlWindow(SMALL_WINDOW_BYTES).build();
     }
 
     /** Returns the directories in which Jangada's members keep their log and snapshots. */

@@ -258,17 +258,22 @@ public final class OpenLoopLoad implements AutoCloseable {
 
     /** Compacts overwritten revisions, so that a growing heap does not distort the measurement. */
     public void compact() {
-        long revision = read(key(0, 0)).getHeader().getRevision();
-        callWithRetry(kv -> kv.compact(KvRequests.physicalCompaction(revision)));
+        long revision = read(channels.getFirst(), key(0, 0)).getHeader().getRevision();
+        // A member that lags ends its watches, which must then find their history on another.
+        channels.forEach(channel -> read(channel, key(0, 0)));
+        callWithRetry(
+                channels.getFirst(), kv -> kv.compact(KvRequests.physicalCompaction(revision)));
     }
 
-    private RangeResponse read(ByteString key) {
-        return callWithRetry(kv -> kv.range(RangeRequest.newBuilder().setKey(key).build()));
+    private static RangeResponse read(ManagedChannel channel, ByteString key) {
+        return callWithRetry(
+                channel, kv -> kv.range(RangeRequest.newBuilder().setKey(key).build()));
     }
 
     /** Retries a call that an overloaded member rejects, as a real client would. */
-    private <T> T callWithRetry(Function<KVGrpc.KVBlockingStub, T> call) {
-        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channels.getFirst());
+    private static <T> T callWithRetry(
+            ManagedChannel channel, Function<KVGrpc.KVBlockingStub, T> call) {
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_TIMEOUT_SECONDS);
         while (true) {
             try {
@@ -299,7 +304,7 @@ public final class OpenLoopLoad implements AutoCloseable {
         for (int which = 0; which < TRANSACTIONS; which++) {
             long revision = acknowledged.get(which);
             for (int i = 0; revision > 0 && i < PUTS; i++) {
-                RangeResponse read = read(key(which, i));
+                RangeResponse read = read(channels.getFirst(), key(which, i));
                 if (read.getKvsCount() == 0 || read.getKvs(0).getModRevision() < revision) {
                     throw new IllegalStateException(
                             "revision %d was acknowledged, but reading %s returns %s"
