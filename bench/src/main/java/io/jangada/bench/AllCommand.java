@@ -97,7 +97,7 @@ final class AllCommand implements Callable<Integer> {
         return failures;
     }
 
-    /** The launcher names the cache if it fits the jars, which a run of the tests replaces. */
+    /** The launcher sets the property unless the cache is missing or older than a jar. */
     private static void requireAotCache() throws IOException {
         if (System.getProperty("jangada.aotCache") == null) {
             throw new IOException(

@@ -259,7 +259,7 @@ public final class OpenLoopLoad implements AutoCloseable {
     /** Compacts overwritten revisions, so that a growing heap does not distort the measurement. */
     public void compact() {
         long revision = read(channels.getFirst(), key(0, 0)).getHeader().getRevision();
-        // A member that lags ends its watches, which must then find their history on another.
+        // Wait for all members, or a watch that leaves a lagging one could not resume.
         channels.forEach(channel -> read(channel, key(0, 0)));
         callWithRetry(
                 channels.getFirst(), kv -> kv.compact(KvRequests.physicalCompaction(revision)));

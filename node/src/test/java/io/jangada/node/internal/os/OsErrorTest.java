@@ -115,7 +115,7 @@ final class OsErrorTest {
         assertThat(output).startsWith("full: ").endsWith("no dispositivo");
     }
 
-    /** Reading the catalogs takes tens of milliseconds, in which a failed member has to stop. */
+    /** Reading the catalogs would delay a failed member's stop by tens of milliseconds. */
     @ParameterizedTest
     @CsvSource({"/data/vote: Input/output error, false", "/data/vote: Erro de entrada/saída, true"})
     void readsTheCatalogsOnlyIfTheErrorIsNotInEnglish(String message, boolean reads)
