@@ -53,6 +53,12 @@ final class RecoveryWriter {
     private final RecoverySource source;
     private final @Nullable NewCluster newCluster;
 
+    /**
+     * Whether the last segment is from an interrupted recovery. A failed fsync may have dropped its
+     * name, so nothing may come to depend on that file.
+     */
+    private final boolean lastIsUnregistered;
+
     /** A blank segment that is left for the next start. */
     private @Nullable WalSegment reserve;
 
@@ -79,6 +85,9 @@ final class RecoveryWriter {
         this.source = source;
         this.newCluster = newCluster;
         this.snapshot = source == RecoverySource.LOST ? null : found.snapshotInventory().newest();
+        WalSegmentScan last = segments.last;
+        this.lastIsUnregistered =
+                last != null && last.segment.number > identity.content().lastSegment();
     }
 
     Opening.Recovered recover(FindingCollector findings) throws IOException, RecoveryException {
@@ -244,7 +253,7 @@ final class RecoveryWriter {
         IdentityFile.Content content = identity.content();
         Identity old = content.identity();
         WalSegmentScan scan = segments.last;
-        long number = scan == null ? 0 : scan.segment.number;
+        long number = scan == null ? 0 : Math.min(scan.segment.number, content.lastSegment());
         // Unregister the blank segments, since the new segment may replace one of them.
         IdentityFile.Content counted =
                 content.withBootEpoch(old.bootEpoch() + 1)
@@ -271,7 +280,7 @@ final class RecoveryWriter {
 
     /**
      * Divides the last segment. A short one is copied entirely, so that restarts do not each leave
-     * a file.
+     * a file, and so is an unregistered one.
      */
     private TailSplit splitLastSegment() {
         List<KeptRecord> all = found.tail().kept();
@@ -287,7 +296,7 @@ final class RecoveryWriter {
                 all.subList(0, proven).stream().allMatch(record -> record.header() != null);
         if (scan == null
                 || proven == 0
-                || (intact && live - scan.segment.recordsStart() <= limits.segmentBytes() / 4)) {
+                || (intact && (lastIsUnregistered || isShort(scan, live)))) {
             return new TailSplit(all, found.tail().start(), 0);
         }
         segments.indexRecords(scan, all.subList(0, proven));
@@ -296,6 +305,10 @@ final class RecoveryWriter {
                 all.subList(proven, all.size()),
                 new ChainPosition(end.ordinal(), end.chain()),
                 FileLayout.align(live, FileLayout.BLOCK));
+    }
+
+    private boolean isShort(WalSegmentScan scan, int end) {
+        return end - scan.segment.recordsStart() <= limits.segmentBytes() / 4;
     }
 
     private List<TailRecord> tailRecords(List<KeptRecord> toCopy, long voteSequence)

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** The directories of a host in memory, and a shared log whose parts run only when they are due. */
 final class SharedLogHost {
@@ -118,10 +119,19 @@ final class SharedLogHost {
 
     /** A copy of the directories, not yet opened. */
     SharedLogHost afterPowerFailure(MemoryDisk.CrashOutcome outcome) {
-        SharedLogHost next = new SharedLogHost(logDisk.afterPowerFailure(outcome));
-        next.witnessDisk = witnessDisk.afterPowerFailure(outcome);
+        return withDisks(disk -> disk.afterPowerFailure(outcome));
+    }
+
+    /** The same directories with their page cache, not yet opened. */
+    SharedLogHost afterKill() {
+        return withDisks(MemoryDisk::killed);
+    }
+
+    private SharedLogHost withDisks(UnaryOperator<MemoryDisk> successor) {
+        SharedLogHost next = new SharedLogHost(successor.apply(logDisk));
+        next.witnessDisk = successor.apply(witnessDisk);
         next.capacityBytes = capacityBytes;
-        replicas.forEach((key, disk) -> next.replicas.put(key, disk.afterPowerFailure(outcome)));
+        replicas.forEach((key, disk) -> next.replicas.put(key, successor.apply(disk)));
         return next;
     }
 

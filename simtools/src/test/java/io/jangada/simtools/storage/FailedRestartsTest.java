@@ -7,7 +7,8 @@ import io.jangada.sim.chance.Choice;
 import io.jangada.sim.disk.SimDisk;
 import io.jangada.sim.wal.WalHarness;
 
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.EnumSet;
 import java.util.Random;
@@ -23,19 +24,21 @@ final class FailedRestartsTest {
     private double failureRate;
     private int refusals;
 
-    @Test
-    void survivesAPowerCutAfterRestartsOnAFullDisk() {
+    @ParameterizedTest(name = "last start has room: {0}")
+    @ValueSource(booleans = {true, false})
+    void survivesAPowerCutAfterRestartsOnAFullDisk(boolean endsWithRoom) {
         for (int seed = 0; seed < SEEDS; seed++) {
             Choice choice = new Random(seed)::nextLong;
             SimDisk disk =
                     new SimDisk((kind, _) -> fault(kind, choice), SimDisk.Later.AT_ONCE, choice);
-            WalHarness first = WalHarness.create(disk, false).drain().append(1, 1, 3, 10).drain();
-            disk.killed();
+            int entries = writeLog(disk, choice);
             restartOnFullDisk(disk, 1 + choice.below(RESTARTS_MAX));
 
-            assertThat(WalHarness.open(disk, false))
-                    .as("seed %d, with room", seed)
-                    .isInstanceOf(Opening.Recovered.class);
+            if (endsWithRoom) {
+                assertThat(WalHarness.open(disk, false))
+                        .as("seed %d, with room", seed)
+                        .isInstanceOf(Opening.Recovered.class);
+            }
             disk.powerCut(choice, false);
             Opening opening = WalHarness.open(disk, false);
 
@@ -43,11 +46,21 @@ final class FailedRestartsTest {
                     .as("seed %d, after the power cut: %s", seed, opening)
                     .isInstanceOfSatisfying(
                             Opening.Recovered.class,
-                            recovered ->
-                                    assertThat(recovered.log().last())
-                                            .isEqualTo(first.model.log().size()));
+                            recovered -> assertThat(recovered.log().last()).isEqualTo(entries));
         }
         assertThat(refusals).isGreaterThan(SEEDS);
+    }
+
+    /** A start copies a short last segment, and a long one only in part. Some copies are long. */
+    private static int writeLog(SimDisk disk, Choice choice) {
+        WalHarness wal = WalHarness.create(disk, false).drain().append(1, 1, 3, 1000).drain();
+        if (choice.happens(0.5)) {
+            disk.killed();
+            wal = WalHarness.reopen(disk, false, wal.model);
+            wal.append(4, 1, 1, 800).drain().append(5, 1, 4, 900).drain();
+        }
+        disk.killed();
+        return wal.model.log().size();
     }
 
     private void restartOnFullDisk(SimDisk disk, int times) {

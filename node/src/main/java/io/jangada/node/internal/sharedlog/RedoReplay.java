@@ -69,7 +69,9 @@ final class RedoReplay {
         for (Map.Entry<Long, List<RedoRecord>> entry : records.entrySet()) {
             long key = entry.getKey();
             // A spill file has all acknowledged writes that the replica's own files lack.
-            if (!spills.has(key)) {
+            if (spills.has(key)) {
+                spills.rewrite(key); // Its name may not be durable while the log has the records.
+            } else {
                 try (Disk files = directories.open(key)) {
                     replay(files, entry.getValue());
                 } catch (IOException failure) {

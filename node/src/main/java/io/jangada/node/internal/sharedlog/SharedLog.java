@@ -127,8 +127,9 @@ public final class SharedLog implements AutoCloseable {
                     verifyAndReplay(disk, checkpoint, witness, isNew, replicaKeys, directories));
             if (checkpoint.ringBlocks() != ring.blocks()
                     || disk.size(RedoRing.FILE) != ring.sizeBytes()) {
-                // The smaller ring fits whichever file a crash leaves.
-                checkpoint.setRingBlocks(Math.min(checkpoint.ringBlocks(), ring.blocks()));
+                // This size fits whichever file a crash leaves. It is not the wanted one, so that
+                // the next start repeats this if the new file's name has not become durable.
+                checkpoint.setRingBlocks(Math.min(checkpoint.ringBlocks(), ring.blocks() - 1));
                 ring.create(disk);
                 checkpoint.setRingBlocks(ring.blocks());
             }
@@ -234,10 +235,7 @@ public final class SharedLog implements AutoCloseable {
         try {
             health.requireHealthy();
             checkpointer.add(writes);
-            if (spills.has(replicaKey)) {
-                spills.replay(replicaKey, files);
-                deleteReplayedSpill(replicaKey);
-            }
+            spills.drain(replicaKey, files);
             return new ReplicaDisk(files, writes, health, appender, checkpointer, waiter);
         } catch (IOException failure) {
             try (files) {
@@ -247,28 +245,16 @@ public final class SharedLog implements AutoCloseable {
         }
     }
 
-    private void deleteReplayedSpill(long replicaKey) throws IOException {
-        try {
-            spills.delete(replicaKey);
-        } catch (IOException failure) {
-            // A file that comes back after a crash must not find later writes to overwrite.
-            health.fail(failure);
-            throw failure;
-        }
-    }
-
     /**
      * Drops what the log keeps for a replica that is closed and durably deleted. Its key is never
      * used again.
      */
     public void discard(long replicaKey) throws IOException {
         checkpointer.discard(replicaKey);
-        if (spills.has(replicaKey)) {
-            try {
-                spills.delete(replicaKey);
-            } catch (Disk.NoSpace ignored) {
-                // The next start deletes the spill files of unknown replicas.
-            }
+        try {
+            spills.delete(replicaKey);
+        } catch (Disk.NoSpace ignored) {
+            // The next start deletes the spill files of unknown replicas.
         }
     }
 

@@ -3,6 +3,7 @@ package io.jangada.node.internal.sharedlog;
 import io.jangada.node.internal.disk.DirectoryChanges;
 import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.node.internal.disk.FileLayout;
+import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.node.storage.Disk;
 
 import java.io.IOException;
@@ -16,6 +17,10 @@ import java.util.TreeSet;
 /**
  * Keeps the acknowledged writes that a replica's files have failed to take, in the log's directory,
  * so that the replica neither loses them nor pins the log. One thread at a time for each replica.
+ *
+ * <p>A failed fsync of the directory may drop a change that later processes still see (R15). So a
+ * file's name stays visible until the disk has none of its writes, and whoever finds it repeats the
+ * change.
  */
 record SpillFiles(Disk disk) {
     private static final String PREFIX = "spill-";
@@ -24,30 +29,74 @@ record SpillFiles(Disk disk) {
         return PREFIX + HexFormat.of().toHexDigits(replicaKey);
     }
 
-    boolean has(long replicaKey) throws IOException {
+    /** The only record of a file whose writes were replayed. It writes nothing. */
+    private static RedoRecord tombstone(long replicaKey) {
+        return RedoRecord.of(replicaKey, new Disk.Operation.Write(IdentityFile.FILE, List.of()));
+    }
+
+    private boolean exists(long replicaKey) throws IOException {
         return disk.list().contains(name(replicaKey));
     }
 
-    void write(long replicaKey, List<RedoRecord> records) throws IOException {
+    /** Whether there are writes that the replica's files may lack. */
+    boolean has(long replicaKey) throws IOException {
+        return exists(replicaKey) && !isTombstone(replicaKey);
+    }
+
+    private boolean isTombstone(long replicaKey) throws IOException {
+        ByteBuffer tombstone = encode(List.of(tombstone(replicaKey)));
+        return disk.size(name(replicaKey)) == tombstone.limit()
+                && readBytes(name(replicaKey)).equals(tombstone);
+    }
+
+    private static ByteBuffer encode(List<RedoRecord> records) {
         int size = records.stream().mapToInt(RedoRecord::size).sum();
         ByteBuffer bytes = ByteBuffer.allocate(size + Integer.BYTES);
         records.forEach(record -> bytes.put(record.encoded()));
-        bytes.putInt(FileLayout.crc(bytes, 0, size));
+        return bytes.putInt(FileLayout.crc(bytes, 0, size)).flip();
+    }
+
+    void write(long replicaKey, List<RedoRecord> records) throws IOException {
+        ByteBuffer bytes = encode(records);
         String temporary = name(replicaKey) + ".tmp";
         disk.create(temporary, bytes.limit());
         for (int at = 0; at < bytes.limit(); at += RedoWriter.WRITE_BYTES_MAX) {
             disk.write(temporary, at, chunk(bytes, at));
         }
         disk.force(temporary);
-        DirectoryChanges.publish(disk, temporary, name(replicaKey));
+        DirectoryChanges.replace(disk, temporary, name(replicaKey));
+    }
+
+    /** Makes a file durable that an earlier process has written. */
+    void rewrite(long replicaKey) throws IOException {
+        List<RedoRecord> records;
+        try {
+            records = read(name(replicaKey));
+        } catch (IOException unusable) {
+            return; // The replica's start reports it.
+        }
+        write(replicaKey, records);
     }
 
     private static ByteBuffer chunk(ByteBuffer bytes, int at) {
         return bytes.slice(at, Math.min(RedoWriter.WRITE_BYTES_MAX, bytes.limit() - at));
     }
 
-    /** Makes the kept writes durable in {@code files}. */
-    void replay(long replicaKey, Disk files) throws IOException {
+    /**
+     * Moves the kept writes, if any, into {@code files}. The replica must not write before this has
+     * succeeded, because the file could come back and overwrite that.
+     */
+    void drain(long replicaKey, Disk files) throws IOException {
+        if (exists(replicaKey)) {
+            if (!isTombstone(replicaKey)) {
+                replay(replicaKey, files);
+            }
+            write(replicaKey, List.of(tombstone(replicaKey)));
+            delete(replicaKey);
+        }
+    }
+
+    private void replay(long replicaKey, Disk files) throws IOException {
         try {
             RedoReplay.replay(files, read(name(replicaKey)));
         } catch (IOException failure) {
@@ -58,12 +107,17 @@ record SpillFiles(Disk disk) {
         }
     }
 
-    private List<RedoRecord> read(String file) throws IOException {
+    private ByteBuffer readBytes(String file) throws IOException {
         ByteBuffer bytes =
                 ByteBuffer.allocate((int) Math.min(disk.size(file), RedoRing.CAPACITY_BYTES_MAX));
         for (int at = 0; at < bytes.limit(); at += RedoWriter.WRITE_BYTES_MAX) {
             disk.read(file, at, chunk(bytes, at));
         }
+        return bytes;
+    }
+
+    private List<RedoRecord> read(String file) throws IOException {
+        ByteBuffer bytes = readBytes(file);
         int size = bytes.limit() - Integer.BYTES;
         if (size <= 0 || bytes.getInt(size) != FileLayout.crc(bytes, 0, size)) {
             throw new IOException("that file is corrupt");
@@ -76,7 +130,9 @@ record SpillFiles(Disk disk) {
     }
 
     void delete(long replicaKey) throws IOException {
-        DirectoryChanges.delete(disk, name(replicaKey));
+        if (exists(replicaKey)) {
+            DirectoryChanges.delete(disk, name(replicaKey));
+        }
     }
 
     /** Deletes incomplete files, and those of other replicas than these. */

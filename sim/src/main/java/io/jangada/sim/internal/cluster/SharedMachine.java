@@ -204,16 +204,18 @@ final class SharedMachine {
     }
 
     private void onRefused(Exception refusal) {
-        if (faults.hasFaulted() || hasStartMetFullDisk()) {
+        if (hasStartMetDiskFault()) {
             crashAndRestart();
         } else {
             report("I21", "does not open: " + refusal);
         }
     }
 
-    /** A start needs free space, and the host or its supervisor repeats one that finds none. */
-    boolean hasStartMetFullDisk() {
-        return space.refusals() > refusalsBeforeStart || (log != null && log.isDiskFull());
+    /** A start needs the log's disk and free space. The host or its supervisor repeats it. */
+    boolean hasStartMetDiskFault() {
+        return faults.hasFaulted()
+                || space.refusals() > refusalsBeforeStart
+                || (log != null && log.isDiskFull());
     }
 
     /** Another program fills the disk for a while. No member may stop, and the log must resume. */
@@ -341,17 +343,9 @@ final class SharedMachine {
 
     /** Restarts the process, as its supervisor would, and returns true if the log has stopped. */
     boolean restartIfLogFailed() {
-        return restartIfLogFailed(/* atStart= */ false);
-    }
-
-    /**
-     * @param atStart whether a replica's start has just failed. A full disk may stop the log then,
-     *     if it keeps the deletion of the replica's spill file from becoming durable
-     */
-    boolean restartIfLogFailed(boolean atStart) {
         IOException failure = log == null ? null : log.failure();
         if (failure != null) {
-            if (!faults.hasFaulted() && !(atStart && hasStartMetFullDisk())) {
+            if (!faults.hasFaulted()) {
                 report("I23", "stopped without a disk fault: " + failure);
             }
             count(HostCase.SHARED_LOG_FAILED);

@@ -284,13 +284,13 @@ public final class SimHost<R> {
     }
 
     private void onStartRefused(String reason) {
-        if (shared != null && shared.restartIfLogFailed(/* atStart= */ true)) {
+        if (shared != null && shared.restartIfLogFailed()) {
             return;
         }
         detach();
         disk.killed();
         crashMachineStorage(false);
-        if (diskFaults.hasFaulted() || (shared != null && shared.hasStartMetFullDisk())) {
+        if (diskFaults.hasFaulted() || (shared != null && shared.hasStartMetDiskFault())) {
             world.count("start failed");
             diskFaults.clearFaulted();
             world.after(world.electionTimeout(), this::start);
