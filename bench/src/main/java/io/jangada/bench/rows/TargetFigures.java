@@ -286,8 +286,11 @@ final class TargetFigures {
     static List<Figure> image(SnapshotBenchResult result) {
         Paired<PhaseLatency> phases = Paired.of(result.during(), result.without());
         return new TargetFigures(
-                        "Puts during %d snapshots of %d MiB"
-                                .formatted(result.snapshots(), result.snapshotBytes() >> 20),
+                        "Puts during %d %s of %d MiB"
+                                .formatted(
+                                        result.snapshots(),
+                                        result.snapshots() == 1 ? "snapshot" : "snapshots",
+                                        result.snapshotBytes() >> 20),
                         "the time between")
                 .add(Metric.rate("puts/s"), phases.map(PhaseLatency::rate), null)
                 .cost("p50", "ms", phases, phase -> phase.p50Micros() / 1e3, null)
