@@ -88,6 +88,15 @@ final class SeedRunnerTest {
         assertThat(tried).isPositive();
     }
 
+    /** A failed start has shortened a segment in this seed, and has not fsynced that. */
+    @Test
+    void logDamageSparesRecordsThatAreCutOff() {
+        var selection = new SeedSelection(Family.MIX, WorkloadKind.HOSTS, Profile.SHIPPED, null);
+        var scene = Draw.scene(Family.MIX, 356, SeedRunner.FAULT_PHASE_NANOS);
+
+        assertThat(selection.plans(356).getFirst().world(scene).run().violation()).isNull();
+    }
+
     @Test
     void unknownFamilyErrorListsAllFamilies() {
         assertThatThrownBy(() -> Family.of("worm"))

@@ -118,6 +118,9 @@ public final class LogDamageInjector<R> implements Extension {
                                         choice.happens(0.5)
                                                 ? Math.min(count, RECENT_RECORDS)
                                                 : count));
+        if (target.offset() + target.bytes() > host.disk.contents(target.file()).length) {
+            return false; // A start has cut the record off, and has not fsynced that.
+        }
         boolean wholeBlock = choice.happens(0.5);
         List<StoredRecord> hit =
                 wholeBlock
