@@ -21,6 +21,7 @@ import java.util.Random;
  */
 class SharedLogDirectoryTest {
     private static final int CAPACITY_BYTES = 40 << 10;
+    private static final String SPILL_FILE = "spill-0000000000000000";
 
     /** Each combination of so many fsyncs fails. */
     private static final int FSYNCS = 8;
@@ -69,13 +70,45 @@ class SharedLogDirectoryTest {
         host.files(0).failing = _ -> false;
         host.logDisk.full = "directory"::equals;
 
-        assertThatThrownBy(() -> host.attach(0)).isInstanceOf(Disk.NoSpace.class);
+        assertThatThrownBy(() -> host.attach(0))
+                .hasMessageContaining(SPILL_FILE + " cannot be deleted: no space left")
+                .hasCauseInstanceOf(Disk.NoSpace.class);
         assertThat(host.log().failure()).isNull();
 
         host.logDisk.full = _ -> false;
         write(journal);
         assertThat(host.logDisk.list()).containsExactly("checkpoint", "redo");
         assertSurvivesPowerFailure(journal, 0);
+    }
+
+    @Test
+    void startsOnAFullDiskWithASpillFileWhoseRecordsAreStillInTheLog() throws IOException {
+        spillWithoutCheckpoint();
+        host.logDisk.full = label -> label.startsWith("create");
+
+        assertThat(host.open().log().warnings()).isEmpty();
+    }
+
+    @Test
+    void keepsASpillFileThatACrashHasLeftRenamed() throws IOException {
+        spillWithoutCheckpoint();
+        byte[] spilled = host.logDisk.bytes(SPILL_FILE);
+        host.logDisk.failing = label -> label.endsWith(".renamed");
+        assertThatThrownBy(host::open).hasMessageContaining("injected into rename");
+
+        host = host.afterPowerFailure(_ -> SectorState.NEW).open();
+
+        assertThat(host.afterPowerFailure().logDisk.bytes(SPILL_FILE)).isEqualTo(spilled);
+    }
+
+    private void spillWithoutCheckpoint() throws IOException {
+        writeWithoutCheckpoint();
+        host = host.afterKill();
+        host.files(0).failing = label -> label.startsWith("write vote");
+        host.logDisk.failing = "write checkpoint"::equals;
+        assertThatThrownBy(host::open).hasMessageContaining("write checkpoint");
+        host = host.afterKill();
+        assertThat(host.logDisk.list()).contains(SPILL_FILE);
     }
 
     private WalHarness writeWithoutCheckpoint() throws IOException {
@@ -113,7 +146,7 @@ class SharedLogDirectoryTest {
                 start.run();
                 return;
             } catch (IOException refused) {
-                assertThat(refused).isInstanceOf(Disk.NoSpace.class);
+                assertThat(refused).hasMessageContaining("no space left");
             }
         }
         throw new AssertionError("the host does not start on a disk with room");

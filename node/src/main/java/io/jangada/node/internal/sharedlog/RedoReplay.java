@@ -65,12 +65,13 @@ final class RedoReplay {
             throws IOException {
         List<String> warnings = new ArrayList<>();
         SpillFiles spills = new SpillFiles(disk);
+        spills.restoreNames();
         spills.retain(replicaKeys);
         for (Map.Entry<Long, List<RedoRecord>> entry : records.entrySet()) {
             long key = entry.getKey();
             // A spill file has all acknowledged writes that the replica's own files lack.
             if (spills.has(key)) {
-                spills.rewrite(key); // Its name may not be durable while the log has the records.
+                spills.renameAgain(key); // Its name may not be durable while the log has records.
             } else {
                 try (Disk files = directories.open(key)) {
                     replay(files, entry.getValue());

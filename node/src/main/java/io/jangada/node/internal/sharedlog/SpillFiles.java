@@ -25,6 +25,9 @@ import java.util.TreeSet;
 record SpillFiles(Disk disk) {
     private static final String PREFIX = "spill-";
 
+    /** The suffix of a complete file between the two steps of {@link #renameAgain}. */
+    private static final String RENAMED = ".renamed";
+
     private static String name(long replicaKey) {
         return PREFIX + HexFormat.of().toHexDigits(replicaKey);
     }
@@ -67,15 +70,10 @@ record SpillFiles(Disk disk) {
         DirectoryChanges.replace(disk, temporary, name(replicaKey));
     }
 
-    /** Makes a file durable that an earlier process has written. */
-    void rewrite(long replicaKey) throws IOException {
-        List<RedoRecord> records;
-        try {
-            records = read(name(replicaKey));
-        } catch (IOException unusable) {
-            return; // The replica's start reports it.
-        }
-        write(replicaKey, records);
+    /** Makes the name of a file durable that an earlier process has written. Needs no space. */
+    void renameAgain(long replicaKey) throws IOException {
+        disk.rename(name(replicaKey), name(replicaKey) + RENAMED);
+        DirectoryChanges.replace(disk, name(replicaKey) + RENAMED, name(replicaKey));
     }
 
     private static ByteBuffer chunk(ByteBuffer bytes, int at) {
@@ -91,8 +89,19 @@ record SpillFiles(Disk disk) {
             if (!isTombstone(replicaKey)) {
                 replay(replicaKey, files);
             }
+            deleteReplayed(replicaKey);
+        }
+    }
+
+    private void deleteReplayed(long replicaKey) throws IOException {
+        try {
             write(replicaKey, List.of(tombstone(replicaKey)));
             delete(replicaKey);
+        } catch (IOException failure) {
+            throw new IOException(
+                    "the shared log's %s cannot be deleted: %s; remove the cause and reopen the group"
+                            .formatted(name(replicaKey), DiskErrors.describe(failure)),
+                    failure);
         }
     }
 
@@ -132,6 +141,15 @@ record SpillFiles(Disk disk) {
     void delete(long replicaKey) throws IOException {
         if (exists(replicaKey)) {
             DirectoryChanges.delete(disk, name(replicaKey));
+        }
+    }
+
+    /** Gives the files back their names that a crash has left renamed. */
+    void restoreNames() throws IOException {
+        for (String file : disk.list()) {
+            if (file.startsWith(PREFIX) && file.endsWith(RENAMED)) {
+                disk.rename(file, file.substring(0, file.length() - RENAMED.length()));
+            }
         }
     }
 
