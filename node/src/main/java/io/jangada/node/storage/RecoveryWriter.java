@@ -253,6 +253,8 @@ final class RecoveryWriter {
         IdentityFile.Content content = identity.content();
         Identity old = content.identity();
         WalSegmentScan scan = segments.last;
+        // An unregistered last segment is not registered now, because a power cut may still remove
+        // it.
         long number = scan == null ? 0 : Math.min(scan.segment.number, content.lastSegment());
         // Unregister the blank segments, since the new segment may replace one of them.
         IdentityFile.Content counted =
@@ -280,7 +282,7 @@ final class RecoveryWriter {
 
     /**
      * Divides the last segment. A short one is copied entirely, so that restarts do not each leave
-     * a file, and so is an unregistered one.
+     * a file. An unregistered one is too, because its name may not be durable.
      */
     private TailSplit splitLastSegment() {
         List<KeptRecord> all = found.tail().kept();

@@ -18,9 +18,9 @@ import java.util.TreeSet;
  * Keeps the acknowledged writes that a replica's files have failed to take, in the log's directory,
  * so that the replica neither loses them nor pins the log. One thread at a time for each replica.
  *
- * <p>A failed fsync of the directory may drop a change that later processes still see (R15). So a
- * file's name stays visible until the disk has none of its writes, and whoever finds it repeats the
- * change.
+ * <p>A failed fsync of the directory may drop a change that later processes still see (R15). So the
+ * host replaces a replayed file with a tombstone before deleting it. If that fails, the replica's
+ * next start still finds a file, and repeats both steps.
  */
 record SpillFiles(Disk disk) {
     private static final String PREFIX = "spill-";
@@ -70,7 +70,7 @@ record SpillFiles(Disk disk) {
         DirectoryChanges.replace(disk, temporary, name(replicaKey));
     }
 
-    /** Makes the name of a file durable that an earlier process has written. Needs no space. */
+    /** Makes durable the name that an earlier process gave to a file. Needs no free space. */
     void renameAgain(long replicaKey) throws IOException {
         disk.rename(name(replicaKey), name(replicaKey) + RENAMED);
         DirectoryChanges.replace(disk, name(replicaKey) + RENAMED, name(replicaKey));
@@ -81,8 +81,8 @@ record SpillFiles(Disk disk) {
     }
 
     /**
-     * Moves the kept writes, if any, into {@code files}. The replica must not write before this has
-     * succeeded, because the file could come back and overwrite that.
+     * Moves the kept writes, if any, into {@code files}. The replica must not write before this
+     * succeeds, or a spill file that a power cut brings back would overwrite its later writes.
      */
     void drain(long replicaKey, Disk files) throws IOException {
         if (exists(replicaKey)) {
@@ -144,7 +144,7 @@ record SpillFiles(Disk disk) {
         }
     }
 
-    /** Gives the files back their names that a crash has left renamed. */
+    /** Removes the suffix that an interrupted {@link #renameAgain} has left. */
     void restoreNames() throws IOException {
         for (String file : disk.list()) {
             if (file.startsWith(PREFIX) && file.endsWith(RENAMED)) {
