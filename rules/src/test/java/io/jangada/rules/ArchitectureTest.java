@@ -304,7 +304,7 @@ final class ArchitectureTest {
     }
 
     @ParameterizedTest
-    @FieldSource("io.jangada.rules.ApiSnapshot#LIBRARY_MODULES")
+    @FieldSource("io.jangada.rules.ProjectModule#LIBRARIES")
     void apiMentionsNoInternalTypes(String module) {
         ArchitectureRules.noInternalTypesInApi().check(named(module).classes());
     }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class ModuleDescriptorTest {
     /** Spring Boot's jars are no modules, so the starter has no descriptor either. */
     static Stream<String> modules() {
-        return ApiSnapshot.LIBRARY_MODULES.stream().filter(module -> !module.equals("spring"));
+        return ProjectModule.LIBRARIES.stream().filter(module -> !module.equals("spring"));
     }
 
     @ParameterizedTest

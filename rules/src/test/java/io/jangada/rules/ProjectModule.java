@@ -7,6 +7,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -42,6 +43,10 @@ enum ProjectModule {
 
     /** The core modules, on which safety depends. They must not use third-party code. */
     static final Set<ProjectModule> WITHOUT_DEPENDENCIES = EnumSet.of(RAFT, KV, NODE, DATABASE);
+
+    /** The published modules that separate their API from their internal packages. */
+    static final List<String> LIBRARIES =
+            List.of("raft", "node", "kv", "database", "transport", "tls", "api", "client", "embedded", "micrometer", "spring", "rocksdb");
 
     private Set<ProjectModule> directDependencies() {
         return switch (this) {

@@ -3,7 +3,7 @@
  *
  * <p>{@code ArchitectureTest} checks class files: which module may use what. {@code
  * SourceRulesTest} checks the source tree: tests that sleep, leftover markers, citations and links.
- * {@code ReleasedApiTest} compares the public API with the last release. {@code LauncherTest} and
+ * {@code LauncherTest} and
  * {@code CheckScriptTest} run the shell scripts in a sandbox. Read a test first, and then the rules
  * that it applies: {@code ArchitectureRules}, {@code JavaSourceRules} and {@code TextRules}. Every
  * rule is also run on a deliberate violation, a class in {@code bad} or a string, and must report
