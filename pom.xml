@@ -54,7 +54,6 @@
     <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <grpc.version>1.86.0</grpc.version>
-    <japicmp.version>0.27.0</japicmp.version>
     <jdk.range>[25,26)</jdk.range>
     <jjwt.version>0.13.0</jjwt.version>
     <jraft.version>1.3.15</jraft.version>

@@ -46,7 +46,19 @@ enum ProjectModule {
 
     /** The published modules that separate their API from their internal packages. */
     static final List<String> LIBRARIES =
-            List.of("raft", "node", "kv", "database", "transport", "tls", "api", "client", "embedded", "micrometer", "spring", "rocksdb");
+            List.of(
+                    "raft",
+                    "node",
+                    "kv",
+                    "database",
+                    "transport",
+                    "tls",
+                    "api",
+                    "client",
+                    "embedded",
+                    "micrometer",
+                    "spring",
+                    "rocksdb");
 
     private Set<ProjectModule> directDependencies() {
         return switch (this) {
