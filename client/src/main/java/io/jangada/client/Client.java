@@ -377,8 +377,9 @@ public final class Client implements AutoCloseable {
     }
 
     /**
-     * Streams a snapshot of one member's store, taken at a single revision. The client's timeout
-     * does not apply, and a failed download is not retried.
+     * Streams a snapshot of one member's store, taken at a single revision. It holds every write
+     * that was acknowledged before the call, so a member without a quorum sends none. The client's
+     * timeout does not apply to the download, and a failed download is not retried.
      *
      * @param endpoint spelled exactly as it was given to the builder
      * @param limit the timeout for the whole download; null for none
@@ -388,7 +389,7 @@ public final class Client implements AutoCloseable {
      */
     public String snapshot(String endpoint, @Nullable Duration limit, Backup backup)
             throws IOException {
-        return SnapshotCall.run(pinnedTo(endpoint).connections, endpoint, limit, null, backup);
+        return currentSnapshot(endpoint, limit, null, backup);
     }
 
     /**
@@ -401,7 +402,29 @@ public final class Client implements AutoCloseable {
     public String snapshot(
             String endpoint, @Nullable Duration limit, BackupFormat format, Backup backup)
             throws IOException {
-        return SnapshotCall.run(pinnedTo(endpoint).connections, endpoint, limit, format, backup);
+        return currentSnapshot(endpoint, limit, format, backup);
+    }
+
+    /**
+     * Like {@link #snapshot(String, Duration, BackupFormat, Backup)}, but also from a member
+     * without a quorum, or from a standby without its source. The snapshot may lack acknowledged
+     * writes.
+     *
+     * @param format null for the format that the member is configured with
+     */
+    public String snapshotLocal(
+            String endpoint, @Nullable Duration limit, @Nullable BackupFormat format, Backup backup)
+            throws IOException {
+        return SnapshotCall.run(
+                pinnedTo(endpoint).connections, endpoint, limit, format, true, backup);
+    }
+
+    private String currentSnapshot(
+            String endpoint, @Nullable Duration limit, @Nullable BackupFormat format, Backup backup)
+            throws IOException {
+        Client member = pinnedTo(endpoint);
+        SnapshotCall.awaitCurrentState(member);
+        return SnapshotCall.run(member.connections, endpoint, limit, format, false, backup);
     }
 
     /** A sink for the chunks of a snapshot download. */

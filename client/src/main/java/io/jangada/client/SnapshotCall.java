@@ -27,18 +27,39 @@ import java.util.concurrent.TimeUnit;
  * the server down.
  */
 final class SnapshotCall {
+    private static final Operation.Get PROBE = Operation.Get.of(Range.key("health"));
+
     private SnapshotCall() {}
+
+    /**
+     * Makes a linearizable read, because etcd sends its own store without one. A refusal, as of a
+     * learner or for lack of a permission, is left to the snapshot's own call.
+     */
+    static void awaitCurrentState(Client member) {
+        try {
+            member.get(PROBE);
+        } catch (CallException failed) {
+            if (failed instanceof CallException.TimedOut
+                    || failed.code().equals(Status.Code.UNAVAILABLE.name())) {
+                throw new CallException.Failed(
+                        failed.code(),
+                        BackupMetadata.describeRefusal(String.valueOf(failed.getMessage())));
+            }
+        }
+    }
 
     /**
      * Returns the storage version; empty if the server does not report one.
      *
      * @param format null to leave the choice to the server
+     * @param local whether the snapshot may lack acknowledged writes
      */
     static String run(
             ClusterConnections connections,
             String endpoint,
             @Nullable Duration timeout,
             @Nullable BackupFormat format,
+            boolean local,
             Client.Backup backup)
             throws IOException {
         RequestSentTracer sent = new RequestSentTracer();
@@ -50,7 +71,7 @@ final class SnapshotCall {
         for (int refreshes = 0; ; refreshes++) {
             long tokenGeneration = credentials == null ? 0 : credentials.generation();
             try {
-                return attempt(channel(connections, format), options, format, backup);
+                return attempt(channel(connections, format, local), options, format, backup);
             } catch (StatusRuntimeException failed) {
                 Status status = failed.getStatus();
                 // A server checks the token before it sends a chunk, so a retry repeats no data.
@@ -68,8 +89,12 @@ final class SnapshotCall {
         }
     }
 
-    private static Channel channel(ClusterConnections connections, @Nullable BackupFormat format) {
+    private static Channel channel(
+            ClusterConnections connections, @Nullable BackupFormat format, boolean local) {
         Metadata metadata = new Metadata();
+        if (local) {
+            metadata.put(BackupMetadata.LOCAL, "true");
+        }
         if (format != null) {
             metadata.put(BackupMetadata.FORMAT, format.toString());
         }

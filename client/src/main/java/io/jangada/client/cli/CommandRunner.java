@@ -177,7 +177,8 @@ public final class CommandRunner {
             case "snapshot" -> {
                 Path file = SnapshotCommands.parseTargetFile(flags, settings);
                 BackupFormat format = SnapshotCommands.parseFormat(flags);
-                new SnapshotCommands(client(), settings, console).save(file, format);
+                new SnapshotCommands(client(), settings, console)
+                        .save(file, format, flags.isEnabled("--local"));
             }
             case "lock", "elect" -> {
                 return new LockCommands(flags, printer, console).run(command, client());

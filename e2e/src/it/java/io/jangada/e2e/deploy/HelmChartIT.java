@@ -166,8 +166,8 @@ final class HelmChartIT {
         others.forEach(TestProcess::close);
         assertAliveButNotReady(kubelet, first);
         ExitResult withoutQuorum = containers.exec(job, job.command());
-        assertThat(withoutQuorum.status()).as(withoutQuorum.out()).isZero();
-        kept = files(backups);
+        assertThat(withoutQuorum.status()).as(withoutQuorum.out()).isOne();
+        assertThat(files(backups)).as("without a quorum").isEqualTo(kept);
 
         survivor.close();
         assertThat(containers.exec(job, job.command()).status()).isOne();

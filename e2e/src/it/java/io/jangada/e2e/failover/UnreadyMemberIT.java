@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.client.Users;
 import io.jangada.e2e.security.SecureIT;
 import io.jangada.e2e.support.EndToEndCluster;
+import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.e2e.support.TestProcess.ExitResult;
 import io.jangada.testing.Await;
@@ -69,11 +70,10 @@ final class UnreadyMemberIT {
                 .collect(Collectors.joining(","));
     }
 
-    private static ExitResult etcdctl(String urls, String user, String... arguments) {
+    private static List<String> withFlags(String urls, String user, String... arguments) {
         List<String> command =
                 new ArrayList<>(
                         List.of(
-                                "etcdctl",
                                 "--endpoints=" + urls,
                                 "--user=" + user,
                                 "--dial-timeout=60s",
@@ -82,7 +82,19 @@ final class UnreadyMemberIT {
                                 "--cert=" + CERTIFICATES.file("root.crt"),
                                 "--key=" + CERTIFICATES.file("root.key")));
         command.addAll(List.of(arguments));
+        return command;
+    }
+
+    private static ExitResult etcdctl(String urls, String user, String... arguments) {
+        List<String> command = withFlags(urls, user, arguments);
+        command.addFirst("etcdctl");
         return TestProcess.run(CLUSTER.directory(), command);
+    }
+
+    private static ExitResult saveLocal(String user, Path file) {
+        List<String> command =
+                withFlags(urls(0), user, "snapshot", "save", "--local", file.toString());
+        return JangadaCommand.runClient(command.toArray(String[]::new));
     }
 
     private static String asRoot(String urls, String... arguments) {
@@ -118,16 +130,18 @@ final class UnreadyMemberIT {
         CLUSTER.kill(0);
         CLUSTER.start(0);
         Path file = CLUSTER.directory().resolve("backup.db");
-        asRoot(urls(0), "snapshot", "save", file.toString());
+        assertThat(etcdctl(urls(0), ROOT, "snapshot", "save", file.toString()).out())
+                .contains("no backup was taken: this member reaches no quorum");
+        assertThat(file).doesNotExist();
+        ExitResult saved = saveLocal(ROOT, file);
 
+        assertThat(saved.status()).as(saved.out()).isZero();
         assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
                 .contains("acknowledged before the kill");
         assertThat(asRoot(urls(0), "endpoint", "hashkv")).contains(hash);
         assertThat(asRoot(urls(0), "endpoint", "status")).contains("not ready: no leader is known");
-        assertThat(etcdctl(urls(0), "alice:alice", "snapshot", "save", file + "2").out())
-                .contains("permission denied");
-        assertThat(etcdctl(urls(0), "root:wrong", "snapshot", "save", file + "2").out())
-                .contains("invalid user ID or password");
+        assertThat(saveLocal("alice:alice", file).out()).contains("permission denied");
+        assertThat(saveLocal("root:wrong", file).out()).contains("invalid user ID or password");
         CLUSTER.member(0).awaitLine("the data may be stale");
     }
 }

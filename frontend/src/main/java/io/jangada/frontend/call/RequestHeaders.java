@@ -16,6 +16,7 @@ public final class RequestHeaders {
     public static final AsciiString TRACEPARENT = AsciiString.cached("traceparent");
     public static final AsciiString BACKUP_FORMAT =
             AsciiString.cached(BackupMetadata.FORMAT.name());
+    public static final AsciiString BACKUP_LOCAL = AsciiString.cached(BackupMetadata.LOCAL.name());
     public static final AsciiString SESSION = AsciiString.cached(SessionMetadata.SESSION.name());
     public static final AsciiString SEQUENCE = AsciiString.cached(SessionMetadata.SEQUENCE.name());
     public static final AsciiString FIRST_INCOMPLETE =

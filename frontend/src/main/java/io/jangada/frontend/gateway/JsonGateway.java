@@ -40,7 +40,8 @@ public final class JsonGateway implements RouteHandler {
                     RequestHeaders.TIMEOUT,
                     RequestHeaders.HAS_LEADER,
                     RequestHeaders.TOKEN,
-                    RequestHeaders.BACKUP_FORMAT);
+                    RequestHeaders.BACKUP_FORMAT,
+                    RequestHeaders.BACKUP_LOCAL);
 
     private final int messageBytesMax;
 

@@ -417,6 +417,10 @@ public final class CommandSpecs {
                 "Set the file format. etcd's tools can restore only etcd (default:"
                         + " the member's --backup-format).",
                 "<etcd|jangada>");
+        save.addBoolean(
+                "--local",
+                "Save the member's own state even without a quorum. It may lack acknowledged"
+                        + " writes.");
         snapshot.addExamples(
                 NAME + " --endpoints 10.0.0.1:2379 snapshot save backup.db",
                 NAME + " snapshot status backup.db -w table",

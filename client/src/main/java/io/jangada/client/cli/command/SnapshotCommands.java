@@ -70,13 +70,16 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
         return null;
     }
 
-    public void save(Path file, @Nullable BackupFormat format) {
+    /**
+     * @param local whether the backup may lack acknowledged writes
+     */
+    public void save(Path file, @Nullable BackupFormat format, boolean local) {
         Path part = file.resolveSibling(file.getFileName() + ".part");
         String version;
         try {
             Files.deleteIfExists(part);
             try (ProgressLine progress = ProgressLine.onTerminal(console::err)) {
-                version = download(part, format, progress);
+                version = download(part, format, local, progress);
                 verifyChecksum(part, progress);
             }
             Files.move(
@@ -103,7 +106,8 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
      * Downloads into a file that only its owner can read. Returns the server's storage version, if
      * reported.
      */
-    private String download(Path part, @Nullable BackupFormat format, ProgressLine progress)
+    private String download(
+            Path part, @Nullable BackupFormat format, boolean local, ProgressLine progress)
             throws IOException {
         boolean posix = part.getFileSystem().supportedFileAttributeViews().contains("posix");
         if (posix) {
@@ -123,9 +127,11 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
                         showProgress(progress, "saved", channel.position(), remaining);
                     };
             String version =
-                    format == null
-                            ? client.snapshot(endpoint, limit, sink)
-                            : client.snapshot(endpoint, limit, format, sink);
+                    local
+                            ? client.snapshotLocal(endpoint, limit, format, sink)
+                            : format == null
+                                    ? client.snapshot(endpoint, limit, sink)
+                                    : client.snapshot(endpoint, limit, format, sink);
             channel.force(true);
             return version;
         }

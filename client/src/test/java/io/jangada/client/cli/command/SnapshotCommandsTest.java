@@ -12,7 +12,10 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
+import io.jangada.api.etcdserverpb.RangeRequest;
+import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.SnapshotRequest;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.api.internal.ProgressLine;
@@ -57,6 +60,7 @@ final class SnapshotCommandsTest {
     private List<ByteString> blobs = List.of();
     private String version = "";
     private @Nullable Status finalStatus = Status.OK;
+    private volatile boolean hasQuorum = true;
     private Server server;
 
     @BeforeEach
@@ -66,6 +70,7 @@ final class SnapshotCommandsTest {
                 NettyServerBuilder.forAddress(
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                         .addService(new FakeMaintenanceService())
+                        .addService(new FakeKvService())
                         .addService(new FakeAuthService())
                         .build()
                         .start();
@@ -100,6 +105,21 @@ final class SnapshotCommandsTest {
                 out.onCompleted();
             } else if (status != null) {
                 out.onError(status.asRuntimeException());
+            }
+        }
+    }
+
+    private final class FakeKvService extends KVGrpc.KVImplBase {
+        @Override
+        public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
+            if (hasQuorum || request.getSerializable()) {
+                out.onNext(RangeResponse.getDefaultInstance());
+                out.onCompleted();
+            } else {
+                out.onError(
+                        Status.UNAVAILABLE
+                                .withDescription("etcdserver: no leader")
+                                .asRuntimeException());
             }
         }
     }
@@ -155,6 +175,21 @@ final class SnapshotCommandsTest {
         assertThat(fileNames()).containsExactly("backup.db");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file())))
                 .isEqualTo("rw-------");
+    }
+
+    /** etcd sends its own store, whether or not it has a quorum. */
+    @Test
+    void savesFromAServerWithoutQuorumOnlyWhenAskedForItsLocalState() throws Exception {
+        serveCompleteSnapshot();
+        hasQuorum = false;
+
+        Output refused = save("--command-timeout=1s", file().toString());
+        assertThat(refused.status()).isOne();
+        assertThat(refused.err()).contains("no backup was taken", "--local");
+        assertThat(fileNames()).isEmpty();
+
+        assertThat(save("--local", file().toString()).status()).isZero();
+        assertThat(fileNames()).containsExactly("backup.db");
     }
 
     /** etcd and Jangada 0.4.0 ignore the request for a format. */

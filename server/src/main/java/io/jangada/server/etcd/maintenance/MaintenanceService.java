@@ -34,6 +34,7 @@ import io.jangada.node.TransferOutcome;
 import io.jangada.raft.Refusal;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
+import io.jangada.server.etcd.rpc.LocalBackup;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.state.BackupPolicy;
 import io.jangada.server.etcd.state.EtcdError;
@@ -214,7 +215,23 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
 
     @Override
     public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> out) {
-        backups.send(requestedFormat(), (ResponseStream<SnapshotResponse>) out);
+        CallContext call = CallContext.current();
+        BackupFormat format = requestedFormat();
+        Runnable send = () -> backups.send(format, (ResponseStream<SnapshotResponse>) out);
+        if (LocalBackup.isRequested(call)) {
+            send.run();
+            return;
+        }
+        // AdminBarrier has confirmed this cluster's writes. A standby's source has its own.
+        Consumer<String> refuse =
+                failure ->
+                        out.onError(
+                                LocalBackup.refusal(
+                                                "this standby cannot confirm its revision with its"
+                                                        + " source: "
+                                                        + failure)
+                                        .asRuntimeException());
+        executor.afterSource(call, refuse, send).run();
     }
 
     /** The format is in the call's metadata, because etcd's request has no fields. */

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 /**
  * Makes an administrative call wait for a linearizable read before its token and its rights are
  * checked. A member that lags or is cut off may not know yet that authentication was enabled, a
- * role revoked or a password changed. Without a quorum, a backup and a hash go on with the users of
- * this store; see {@link LocalFallback}.
+ * role revoked or a password changed. Without a quorum, a {@link LocalBackup} and a hash go on with
+ * the users of this store; see {@link LocalFallback}.
  *
  * <p>Reads and writes of keys need no such barrier: they carry the revision of the users and roles
  * that their token was checked against, and are authorized by the state that they read or change.
@@ -38,22 +38,25 @@ final class AdminBarrier {
         Consumer<ReadOutcome> onRead = outcome -> call.execute(() -> proceed(call, outcome, next));
         if (LocalFallback.isBackupOrHash(method)) {
             fallback.readOrFallBack(
-                    method, call, onRead, () -> call.execute(() -> proceedLocally(call, next)));
+                    method,
+                    call,
+                    onRead,
+                    () -> call.execute(() -> call.run(() -> proceedLocally(call, next))));
         } else {
             call.submitToNode(() -> replica.read(onRead));
         }
     }
 
     private void proceedLocally(ServiceCall call, Runnable next) {
+        boolean backup = call.method().name().equals(LocalFallback.BACKUP);
+        if (backup && !LocalBackup.isRequested(call)) {
+            throw LocalBackup.refusal("this member reaches no quorum").asRuntimeException();
+        }
         LOG.log(
                 System.Logger.Level.WARNING,
                 "this member reaches no quorum, and handles a request for a %s with its own store at revision %s; the data may be stale"
-                        .formatted(
-                                call.method().name().equals(LocalFallback.BACKUP)
-                                        ? "backup"
-                                        : "hash",
-                                replica.store().revision()));
-        call.run(next);
+                        .formatted(backup ? "backup" : "hash", replica.store().revision()));
+        next.run();
     }
 
     private static void proceed(ServiceCall call, ReadOutcome outcome, Runnable next) {

@@ -403,15 +403,16 @@ public final class RequestExecutor {
      * Returns what follows a linearizable read of keys. In a standby it first waits for the source.
      */
     public Runnable withSource(CallContext call, StreamObserver<?> out, Runnable ready) {
-        if (!replica.isStandby()) {
-            return ready;
-        }
+        return replica.isStandby()
+                ? afterSource(call, failure -> out.onError(StandbyGate.refuseRead(failure)), ready)
+                : ready;
+    }
+
+    /** Like {@link #withSource}, but passes the reason of a failure to {@code refuse}. */
+    public Runnable afterSource(CallContext call, Consumer<String> refuse, Runnable ready) {
         Consumer<@Nullable String> resume =
                 failure -> {
-                    Runnable next =
-                            failure == null
-                                    ? ready
-                                    : () -> out.onError(StandbyGate.refuseRead(failure));
+                    Runnable next = failure == null ? ready : () -> refuse.accept(failure);
                     call.execute(() -> call.runInContext(next));
                 };
         return () -> {
