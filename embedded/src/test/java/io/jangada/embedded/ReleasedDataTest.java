@@ -10,6 +10,7 @@ import io.jangada.testing.Fixtures;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,14 +18,23 @@ import java.io.IOException;
 import java.nio.file.Files;
 
 /**
- * Reads back the directories and backups that 0.5.0 (7651c052) wrote for a {@link Counter} and a
- * {@link FileCounter}. Each member added 1 and 20, took a snapshot, added 300, took the backup and
- * was killed. The {@link Counter} added the 1 in a session.
+ * Reads back the directories and backups that 0.5.0 (7651c052), 0.6.0 (aa6ff550) and 0.7.0
+ * (32a2382f) wrote for a {@link Counter} and a {@link FileCounter}. Each member added 1 and 20,
+ * took a snapshot, added 300, took the backup and was killed. The {@link Counter} added the 1 in a
+ * session.
  */
+@ParameterizedClass
+@ValueSource(strings = {"0.5.0", "0.6.0", "0.7.0"})
 final class ReleasedDataTest extends ClusterTestBase {
+    private final String release;
+
+    ReleasedDataTest(String release) {
+        this.release = release;
+    }
+
     @BeforeEach
     void unpack() throws IOException {
-        Fixtures.unpack("embedded-0.5.0.tar.gz", root);
+        Fixtures.unpack("embedded-" + release + ".tar.gz", root);
     }
 
     @ParameterizedTest

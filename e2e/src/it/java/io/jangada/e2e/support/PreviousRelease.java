@@ -17,7 +17,8 @@ import java.util.List;
 public enum PreviousRelease {
     V0_4_0("0.4.0", "fb7e8d82a4036cdaa0525f030342b286383110da"),
     V0_5_0("0.5.0", "7651c052f323c4c9904d56a79e63e76ce2f1923a"),
-    V0_6_0("0.6.0", "aa6ff5507c7059882deef6984a14a6ffcc79ab3b");
+    V0_6_0("0.6.0", "aa6ff5507c7059882deef6984a14a6ffcc79ab3b"),
+    V0_7_0("0.7.0", "32a2382ff620b75b1eceeaf9e61569e27b0fa57e");
 
     /** With a version appended, names a built checkout to use instead of building one. */
     private static final String PROPERTY = "jangada.release.";

@@ -3,6 +3,7 @@ package io.jangada.e2e.upgrade;
 import static io.jangada.e2e.support.PreviousRelease.V0_4_0;
 import static io.jangada.e2e.support.PreviousRelease.V0_5_0;
 import static io.jangada.e2e.support.PreviousRelease.V0_6_0;
+import static io.jangada.e2e.support.PreviousRelease.V0_7_0;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -73,6 +74,12 @@ final class RollingUpgradeIT {
     }
 
     @Test
+    void upgradesFrom070AndGoesBack() throws Throwable {
+        upgradeAndGoBack(V0_7_0);
+    }
+
+    @Test
+    @Tag("slow")
     void upgradesFrom060AndGoesBack() throws Throwable {
         upgradeAndGoBack(V0_6_0);
     }

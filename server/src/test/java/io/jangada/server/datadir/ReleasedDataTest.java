@@ -5,6 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import io.jangada.api.etcdserverpb.AuthGrpc;
+import io.jangada.api.etcdserverpb.AuthenticateRequest;
+import io.jangada.api.jangadapb.StandbyGrpc;
+import io.jangada.api.jangadapb.StandbyPromoteRequest;
+import io.jangada.api.jangadapb.StandbyStatusResponse;
 import io.jangada.client.Client;
 import io.jangada.client.KeyValue;
 import io.jangada.client.Lease;
@@ -12,6 +19,8 @@ import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.TestMember;
+import io.jangada.standby.follow.StandbyStatus;
+import io.jangada.testing.Await;
 import io.jangada.testing.Fixtures;
 import io.jangada.testing.FreePorts;
 
@@ -19,16 +28,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads back the data directories and backups that 0.4.0 (fb7e8d82), 0.5.0 (7651c052) and 0.6.0
- * (aa6ff550) wrote, all with the same content. A directory's snapshot or store holds the users,
- * lease 17 and the history up to a compaction at revision 3. Lease 18, the last puts and the
- * command that enables authentication are only in its log.
+ * Reads back the data directories and backups that 0.4.0 (fb7e8d82), 0.5.0 (7651c052), 0.6.0
+ * (aa6ff550) and 0.7.0 (32a2382f) wrote, all with the same content. A directory's snapshot or store
+ * holds the users, lease 17 and the history up to a compaction at revision 3. Lease 18, the last
+ * puts and the command that enables authentication are only in its log.
  */
 final class ReleasedDataTest {
     @TempDir private Path folder;
@@ -56,7 +66,9 @@ final class ReleasedDataTest {
         "server-0.5.0.tar.gz, a",
         "server-0.5.0.tar.gz, unstarted",
         "server-0.6.0.tar.gz, a",
-        "server-0.6.0.tar.gz, unstarted"
+        "server-0.6.0.tar.gz, unstarted",
+        "server-0.7.0.tar.gz, a",
+        "server-0.7.0.tar.gz, unstarted"
     })
     void opensADirectoryOfVersion2(String fixture, String name) throws Exception {
         Fixtures.unpack(fixture, folder);
@@ -73,7 +85,9 @@ final class ReleasedDataTest {
         "server-0.5.0.tar.gz, backup.db",
         "server-0.5.0.tar.gz, backup-etcd.db",
         "server-0.6.0.tar.gz, backup.db",
-        "server-0.6.0.tar.gz, backup-etcd.db"
+        "server-0.6.0.tar.gz, backup-etcd.db",
+        "server-0.7.0.tar.gz, backup.db",
+        "server-0.7.0.tar.gz, backup-etcd.db"
     })
     void restoresTheBackup(String fixture, String file) throws Exception {
         Fixtures.unpack(fixture, folder);
@@ -99,11 +113,68 @@ final class ReleasedDataTest {
     }
 
     @Test
-    void replaysTheFlightRecording() throws Exception {
-        Fixtures.unpack("server-0.6.0.tar.gz", folder);
+    void restoresTheEncryptedContinuousBackup() throws Exception {
+        Fixtures.unpack("server-0.7.0.tar.gz", folder);
+        String from = "--from=" + folder.resolve("continuous");
+        String keys = "--backup-key-file=" + folder.resolve("backup.keys");
+
+        assertThat(CommandResult.run("backup", "verify", from).exit()).isNotZero();
+        assertThat(CommandResult.run("backup", "verify", "--replay", from, keys).exit()).isZero();
+        assertThat(restore("early", from, keys, "--to-revision=7"))
+                .contains("Restored 2 keys at revision 7");
+        assertThat(restore("newest", from, keys)).contains("Restored 23 keys at revision 31");
+        assertComplete(folder.resolve("newest"), 32);
+    }
+
+    /** It followed "a" at cluster version 3 and was killed. */
+    @Test
+    void opensAndPromotesTheStandby() throws Exception {
+        Fixtures.unpack("server-0.7.0.tar.gz", folder);
+        Path data = folder.resolve("standby");
+        assertThat(CommandResult.run("verify", data.toString()).out()).endsWith("sound\n");
+
+        try (TestMember source = TestMember.start(folder.resolve("a"), "--name=a");
+                TestMember standby =
+                        start(
+                                data,
+                                "--follow=127.0.0.1:" + source.address().getPort(),
+                                "--follow-user=root:root-password");
+                Client root = standby.client().user("root", "root-password").build()) {
+            assertThatThrownBy(() -> root.put("new", "value"))
+                    .hasMessageContaining("read-only standby");
+            Await.until(
+                    "the standby follows",
+                    () ->
+                            standby.replica().standby().follower().status().state()
+                                    == StandbyStatus.State.FOLLOWING);
+            assertThat(promote(standby).getRevision()).isEqualTo(31);
+        }
+
+        assertComplete(data, 32);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"server-0.6.0.tar.gz", "server-0.7.0.tar.gz"})
+    void replaysTheFlightRecording(String fixture) throws Exception {
+        Fixtures.unpack(fixture, folder);
 
         assertThat(CommandResult.run("replay", folder.resolve("a").toString()).out())
                 .contains("end: LEADER term ", ", 0 differences, ");
+    }
+
+    private static StandbyStatusResponse promote(TestMember standby) {
+        AuthenticateRequest login =
+                AuthenticateRequest.newBuilder()
+                        .setName("root")
+                        .setPassword("root-password")
+                        .build();
+        Metadata headers = new Metadata();
+        headers.put(
+                Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
+                AuthGrpc.newBlockingStub(standby.channel()).authenticate(login).getToken());
+        return StandbyGrpc.newBlockingStub(standby.channel())
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                .promote(StandbyPromoteRequest.getDefaultInstance());
     }
 
     /** Restores into a new directory of this name, and returns what the command printed. */
@@ -119,7 +190,7 @@ final class ReleasedDataTest {
         return CommandResult.run(command.toArray(String[]::new)).out();
     }
 
-    private void assertComplete(Path data, long nextRevision, String... more) throws Exception {
+    private TestMember start(Path data, String... more) throws Exception {
         List<String> flags = new ArrayList<>(List.of(more));
         flags.addAll(
                 List.of(
@@ -127,7 +198,11 @@ final class ReleasedDataTest {
                         "--listen-peer-urls=" + peerUrl,
                         "--initial-advertise-peer-urls=" + peerUrl,
                         "--initial-cluster=a=" + peerUrl));
-        try (TestMember member = TestMember.start(data, flags.toArray(String[]::new));
+        return TestMember.start(data, flags.toArray(String[]::new));
+    }
+
+    private void assertComplete(Path data, long nextRevision, String... flags) throws Exception {
+        try (TestMember member = start(data, flags);
                 Client root = member.client().user("root", "root-password").build();
                 Client ann = member.client().user("ann", "ann-password").build();
                 Client anonymous = member.client().build()) {
