@@ -2,6 +2,8 @@ package io.jangada.backup.archive;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import com.google.common.base.CharMatcher;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -41,7 +43,12 @@ public final class BackupKeys {
             throw malformed(file + " is larger than " + FILE_BYTES_MAX + " bytes");
         }
         List<BackupCipher> ciphers = new ArrayList<>();
-        List<String> lines = new String(bytes, US_ASCII).lines().toList();
+        // Keys are ASCII, so a byte order mark and the zero bytes of UTF-16 are not part of one.
+        List<String> lines =
+                CharMatcher.inRange('\u0001', '\u007f')
+                        .retainFrom(new String(bytes, US_ASCII))
+                        .lines()
+                        .toList();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).split("#", 2)[0].strip();
             if (line.matches("[A-Za-z0-9+/]{43}=")) {
