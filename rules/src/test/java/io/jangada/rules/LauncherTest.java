@@ -477,6 +477,8 @@ final class LauncherTest {
     @CsvSource({
         "0::/a/b, a/b/memory.max, 1024, -Xmx472m",
         "0::/a/b, a/memory.max, 8192, -Xmx4248m",
+        "0::/a/b, a/b/memory.high, 1024, -Xmx472m",
+        "0::/a/b, a/memory.high, 1024, -Xmx472m",
         "0::/, memory.max, 512, -Xmx200m",
         "0::/, memory.max, 384, -Xmx136m",
         "0::/, memory.max, 100, -Xmx64m",
@@ -491,6 +493,28 @@ final class LauncherTest {
         Run server = run("server");
         assertThat(heapFlags(server)).containsExactly(heap);
         assertThat(server.out().lines()).contains("-Djangada.memoryLimitBytes=" + (limitMib << 20));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0::/a/b, a/b, a/memory.max, 8192, -Xmx200m",
+        "0::/a/b, a/b, a/memory.high, 8192, -Xmx200m",
+        "0::/a/b, a/b, memory.max, 8192, -Xmx200m",
+        "0::/a/b, a/b, a/memory.high, 384, -Xmx136m",
+        "4:memory:/a/b, memory/a/b, memory/a/memory.limit_in_bytes, 8192, -Xmx200m",
+        "4:memory:/a/b, memory/a/b, memory/a/memory.limit_in_bytes, 384, -Xmx136m"
+    })
+    void limitOfAnAncestorOnlyLowersTheBudget(
+            String cgroup, String own, String file, long limitMib, String heap) throws Exception {
+        joinCgroup(cgroup);
+        sandbox.write("system/sys/fs/cgroup/" + own + "/memory.stat", "");
+        sandbox.write("system/sys/fs/cgroup/" + file, (limitMib << 20) + "\n");
+        Run server = run("server");
+        assertThat(heapFlags(server)).containsExactly(heap);
+        assertThat(server.out().lines())
+                .contains(
+                        "-Djangada.memoryLimitBytes=" + (limitMib << 20),
+                        "-Djangada.memoryLimitIsShared=true");
     }
 
     @Test

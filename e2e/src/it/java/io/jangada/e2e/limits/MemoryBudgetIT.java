@@ -94,6 +94,17 @@ final class MemoryBudgetIT {
     }
 
     @Test
+    void doesNotClaimTheLimitOfASlice() throws IOException {
+        limitMemory(4096);
+        Files.writeString(folder.resolve("system/proc/self/cgroup"), "0::/member.service\n");
+        Files.createDirectory(folder.resolve("system/sys/fs/cgroup/member.service"));
+        TestProcess member = ready(start(0, 1));
+        assertThat(wasReplaced(member)).isFalse();
+        assertThat(MetricsScraper.read(endpoint(0), "jangada_memory_budget_bytes"))
+                .isEqualTo(512 * MIB);
+    }
+
+    @Test
     void takesTheBudgetFromTheLimitUnlessItIsConfigured() throws IOException {
         limitMemory(1024);
         TestProcess member = ready(start(0, 1));

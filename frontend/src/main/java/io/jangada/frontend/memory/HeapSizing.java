@@ -11,16 +11,28 @@ public final class HeapSizing {
     /** Repeats an {@code -Xmx} that was derived from a budget, and that the member may change. */
     static final String HEAP_PROPERTY = "jangada.heapBytes";
 
-    /** The memory limit of the process's cgroup. */
+    /** The lowest memory limit of the process's cgroup and its ancestors. */
     private static final String LIMIT_PROPERTY = "jangada.memoryLimitBytes";
+
+    /** Set if only an ancestor has a limit, which the process then shares with others. */
+    private static final String SHARED_PROPERTY = "jangada.memoryLimitIsShared";
 
     private static final long MIB = MemoryBudget.MIB;
 
     private HeapSizing() {}
 
-    /** Returns the container's memory limit, or 0 if there is none. */
+    /** Returns the memory limit that applies to this process, or 0 if there is none. */
     public static long limitBytes() {
         return Long.getLong(LIMIT_PROPERTY, 0);
+    }
+
+    /**
+     * Returns the limit that is the default budget, or 0 if there is none. A shared limit can only
+     * lower the default.
+     */
+    public static long claimedLimitBytes() {
+        boolean isShared = Boolean.getBoolean(SHARED_PROPERTY);
+        return isShared && limitBytes() > MemoryBudget.DEFAULT_BYTES ? 0 : limitBytes();
     }
 
     /** Returns the heap that was derived for this JVM, or 0 if the user's options set the heap. */
@@ -48,7 +60,7 @@ public final class HeapSizing {
      * A small budget has no room for C2, for much inlined code, or for the AOT cache, all of which
      * is resident whether its classes are used or not.
      */
-    static boolean isSmall(long budgetBytes) {
+    public static boolean isSmall(long budgetBytes) {
         return budgetBytes < 320 * MIB;
     }
 

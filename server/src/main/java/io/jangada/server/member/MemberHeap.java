@@ -41,7 +41,7 @@ public final class MemberHeap implements LegacyHeap.Jvm {
         this.budget = budget;
         this.config = config;
         this.budgetBytes =
-                MemoryBudget.totalBytes(config.memoryBudgetBytes(), HeapSizing.limitBytes());
+                MemoryBudget.totalBytes(config.memoryBudgetBytes(), HeapSizing.claimedLimitBytes());
         this.legacy = new LegacyHeap(this, budgetBytes, false);
     }
 
@@ -93,9 +93,15 @@ public final class MemberHeap implements LegacyHeap.Jvm {
 
     private void deriveBudget(HeapSource source) {
         long heapBytes = Runtime.getRuntime().maxMemory();
+        long configured = config.memoryBudgetBytes();
+        long limit = HeapSizing.limitBytes();
+        MemoryBudget claimed =
+                MemoryBudget.of(configured, HeapSizing.claimedLimitBytes(), heapBytes, source);
+        // A heap that does not follow the budget enlarges it, but not beyond a shared limit.
         budget =
-                MemoryBudget.of(
-                        config.memoryBudgetBytes(), HeapSizing.limitBytes(), heapBytes, source);
+                limit > 0 && claimed.totalBytes() > limit
+                        ? MemoryBudget.of(configured, limit, heapBytes, source)
+                        : claimed;
     }
 
     /** Returns only if the process cannot be replaced, and then says why. */
