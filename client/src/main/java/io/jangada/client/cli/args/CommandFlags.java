@@ -44,6 +44,10 @@ public record CommandFlags(
         return values.get(name) instanceof Boolean enabled ? enabled : fallback;
     }
 
+    boolean isSet(String name) {
+        return values.containsKey(name);
+    }
+
     public String text(String name, String fallback) {
         return values.get(name) instanceof String text ? text : fallback;
     }

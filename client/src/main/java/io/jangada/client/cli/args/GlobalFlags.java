@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * The global flags of a command. Each comes from the command line, else from its {@code ETCDCTL_*}
@@ -43,7 +45,17 @@ public record GlobalFlags(
     /** Netty takes this timeout as an int of milliseconds. */
     private static final Duration DIAL_TIMEOUT_MAX = Duration.ofMillis(Integer.MAX_VALUE);
 
+    /**
+     * The starts of the variables that say where a command connects and whom it trusts. They cover
+     * the names of etcdctl's v2 API, such as {@code ETCDCTL_CA_FILE}.
+     */
+    private static final Map<String, String> FLAGS_BY_STEM =
+            Map.of("etcdctlendpoint", "endpoints", "etcdctlca", "cacert", "etcdctlcert", "cert");
+
+    private static final Pattern NON_LETTERS = Pattern.compile("[^a-z]");
+
     public static GlobalFlags of(CommandFlags flags, Map<String, String> environment) {
+        refuseMisspeltVariables(flags, environment);
         String variable = environment.getOrDefault("ETCDCTL_ENDPOINTS", "");
         List<String> fallback =
                 List.of((variable.isEmpty() ? DEFAULT_ENDPOINT : variable).split(","));
@@ -59,6 +71,29 @@ public record GlobalFlags(
                 !stringFlag("command-timeout", "", flags, environment).isEmpty(),
                 stringFlag("write-out", "simple", flags, environment),
                 booleanFlag("hex", false, flags, environment));
+    }
+
+    /** Without the setting, a command would go to localhost, or go there without TLS. */
+    private static void refuseMisspeltVariables(
+            CommandFlags flags, Map<String, String> environment) {
+        new TreeMap<>(environment)
+                .forEach((variable, value) -> {
+                    String letters =
+                            NON_LETTERS.matcher(variable.toLowerCase(Locale.ROOT)).replaceAll("");
+                    FLAGS_BY_STEM.forEach((stem, flag) -> {
+                        if (letters.startsWith(stem)
+                                && !value.isEmpty()
+                                && environment.getOrDefault(variableName(flag), "").isEmpty()
+                                && !flags.isSet("--" + flag)) {
+                            throw new CommandException(
+                                    "unknown environment variable "
+                                            + ByteText.of(variable)
+                                            + "; set "
+                                            + variableName(flag)
+                                            + ", or unset it");
+                        }
+                    });
+                });
     }
 
     /** etcdctl reads the list as CSV, so items may be quoted; templates leave empty ones. */
@@ -96,11 +131,23 @@ public record GlobalFlags(
 
     private static ClientTlsConfig tls(CommandFlags flags, Map<String, String> environment) {
         return new ClientTlsConfig(
-                optionalPath(stringFlag("cacert", "", flags, environment)),
-                optionalPath(stringFlag("cert", "", flags, environment)),
-                optionalPath(stringFlag("key", "", flags, environment)),
+                fileFlag("cacert", flags, environment),
+                fileFlag("cert", flags, environment),
+                fileFlag("key", flags, environment),
                 booleanFlag("insecure-skip-tls-verify", false, flags, environment),
                 !booleanFlag("insecure-transport", true, flags, environment));
+    }
+
+    /**
+     * An empty flag, as from an unset shell variable, would turn TLS off. etcdctl refuses it too.
+     */
+    private static @Nullable Path fileFlag(
+            String flag, CommandFlags flags, Map<String, String> environment) {
+        String text = stringFlag(flag, "", flags, environment);
+        if (text.isEmpty() && flags.isSet("--" + flag)) {
+            throw new CommandException("empty string is passed to --" + flag + " option");
+        }
+        return optionalPath(text);
     }
 
     /**

@@ -50,6 +50,10 @@ public record CommandConsole(InputStream in, OutputStream stdout, OutputStream s
             out(prompt);
             String piped = readLastLine();
             out("\n");
+            if (piped.startsWith(ByteText.of("\uFEFF")) || piped.contains("\0")) {
+                throw new CommandException(
+                        "the password has a byte order mark or is UTF-16; save it as plain UTF-8");
+            }
             return piped;
         }
         char[] typed = terminal.get().readPassword("%s", ByteText.decode(prompt));

@@ -12,7 +12,11 @@ import io.jangada.client.internal.Endpoint;
 
 import org.junit.jupiter.api.Test;
 
+import java.io.ByteArrayInputStream;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +31,32 @@ final class GlobalFlagsTest {
 
     private static boolean usesTls(GlobalFlags settings, String endpoint) {
         return settings.tls().isEnabledFor(Endpoint.parse(endpoint));
+    }
+
+    @Test
+    void refusesToLoseTheEndpointsOrTls() {
+        for (String variable : List.of("ETCDCTL_ENDPOINT", "ETCDCTL_CA_FILE", "etcdctl_cert")) {
+            assertThatThrownBy(() -> settings(Map.of(variable, "a")))
+                    .hasMessageStartingWith("unknown environment variable " + variable);
+        }
+        assertThatThrownBy(() -> settings(Map.of("ETCDCTL_CACERT", "ca"), "--cacert="))
+                .hasMessage("empty string is passed to --cacert option");
+
+        Map<String, String> both =
+                Map.of("ETCDCTL_CA_FILE", "a", "ETCDCTL_CACERT", "a", "ETCDCTL_ENDPOINT", "a:1");
+        assertThat(settings(both, "--endpoints=h:1").endpoints()).containsExactly("h:1");
+    }
+
+    @Test
+    void refusesAPipedPasswordInAnotherEncoding() {
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16BE)) {
+            byte[] input = "\uFEFFsecret\r\n".getBytes(charset);
+            OutputStream output = OutputStream.nullOutputStream();
+            CommandConsole console =
+                    new CommandConsole(new ByteArrayInputStream(input), output, output);
+            assertThatThrownBy(() -> settings(Map.of(), "--user=root").login(console))
+                    .hasMessageContaining("byte order mark");
+        }
     }
 
     @Test
