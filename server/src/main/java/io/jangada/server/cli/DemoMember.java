@@ -3,6 +3,7 @@ package io.jangada.server.cli;
 import io.jangada.frontend.memory.HeapSizing;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.server.config.StartupException;
+import io.jangada.server.config.Variables;
 
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -31,6 +32,23 @@ record DemoMember(Plan plan, Process process) {
 
     /** Given by name, because that class depends on the commands. */
     private static final String MAIN_CLASS = "io.jangada.server.Main";
+
+    private static final int MEMBERS = 3;
+
+    /** What the demo's own process and a client command need. */
+    private static final long RESERVE_BYTES = 192 << 20;
+
+    /**
+     * Returns the memory budget of each member.
+     *
+     * @param limitBytes the memory limit that the members share, or 0
+     */
+    static long budgetBytes(long limitBytes) {
+        long share = ((limitBytes - RESERVE_BYTES) / MEMBERS) >> 20 << 20;
+        return limitBytes == 0
+                ? MemoryBudget.DEFAULT_BYTES
+                : Math.clamp(share, MemoryBudget.BYTES_MIN, MemoryBudget.DEFAULT_BYTES);
+    }
 
     /** The settings of a member whose process has not been started yet. */
     record Plan(String name, int port, Path home) {
@@ -68,7 +86,7 @@ record DemoMember(Plan plan, Process process) {
                             .redirectErrorStream(true)
                             .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
             // The user's ETCD_* variables are meant for a real member.
-            builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_"));
+            builder.environment().keySet().removeIf(Variables::concernsServer);
             try {
                 return new DemoMember(this, builder.start());
             } catch (IOException failed) {
@@ -79,15 +97,13 @@ record DemoMember(Plan plan, Process process) {
         private List<String> command(String cluster) {
             List<String> command = new ArrayList<>();
             command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-            command.addAll(
-                    HeapSizing.options(
-                            MemoryBudget.DEFAULT_BYTES,
-                            MemoryBudget.heapShare(MemoryBudget.DEFAULT_BYTES)));
+            long budget = budgetBytes(HeapSizing.limitBytes());
+            command.addAll(HeapSizing.options(budget, MemoryBudget.heapShare(budget)));
             command.add("--enable-native-access=ALL-UNNAMED");
             command.add("--sun-misc-unsafe-memory-access=allow");
             command.add("-XX:+UseCompactObjectHeaders");
             command.add("-Djava.library.path=" + System.getProperty("java.library.path"));
-            command.addAll(aotCacheOptions());
+            command.addAll(HeapSizing.isSmall(budget) ? List.of() : aotCacheOptions());
             command.add("-D" + ServerCommand.STOP_AT_END_OF_INPUT + "=true");
             command.addAll(extraJvmOptions());
             command.addAll(List.of("-cp", System.getProperty("java.class.path")));
@@ -98,6 +114,9 @@ record DemoMember(Plan plan, Process process) {
             command.addAll(List.of("--listen-peer-urls", peerUrl()));
             command.addAll(List.of("--initial-advertise-peer-urls", peerUrl()));
             command.addAll(List.of("--initial-cluster", cluster));
+            if (budget != MemoryBudget.DEFAULT_BYTES) {
+                command.add("--" + MemoryBudget.FLAG + "=" + budget);
+            }
             return command;
         }
 

@@ -78,8 +78,7 @@ public final class ServerCommand implements Callable<Integer> {
         SystemdNotifier systemd = SystemdNotifier.start(System.getenv("NOTIFY_SOCKET"));
         Flags flags = Flags.read(arguments, System.getenv());
         ServerConfig config = ConfigLoader.load(flags);
-        MemberHeap heap =
-                MemberHeap.prepare(config, flags.isRepeatable(arguments, System.getenv()));
+        MemberHeap heap = MemberHeap.prepare(config, flags.isRepeatable());
         onBudget.accept(heap.budget());
         output.configure(config.log());
         config.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
@@ -153,7 +152,7 @@ public final class ServerCommand implements Callable<Integer> {
         }
         System.out.println();
         System.out.println(
-                "etcd's other flags are accepted and have no effect; see"
+                "Most other flags of etcd are accepted and have no effect; see"
                         + " docs/reference/configuration.md.");
     }
 

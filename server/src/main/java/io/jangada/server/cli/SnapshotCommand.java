@@ -11,11 +11,11 @@ import io.jangada.database.DurableDatabase;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.offline.BackupRestorer;
 import io.jangada.node.ClusterVersion;
+import io.jangada.server.config.DataLocation;
 import io.jangada.server.config.InitialCluster;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
-import io.jangada.server.datadir.ForeignDataCheck;
 import io.jangada.server.datadir.ServerRestore;
 
 import org.jspecify.annotations.Nullable;
@@ -255,12 +255,9 @@ public final class SnapshotCommand implements Callable<Integer> {
                 description =
                         "Data directory to create; must be empty or absent (default:"
                                 + " NAME.jangada).")
-        private String dataDir = "";
+        private @Nullable String dataDir;
 
-        @Option(
-                names = "--wal-dir",
-                paramLabel = "DIR",
-                description = "Ignored: the write-ahead log is always in the data directory.")
+        @Option(names = "--wal-dir", hidden = true)
         private String walDir = "";
 
         @Option(
@@ -333,18 +330,20 @@ public final class SnapshotCommand implements Callable<Integer> {
                                         ClusterVersion.LATEST,
                                         clusterVersion));
             }
+            if (!walDir.isEmpty()) {
+                throw new StartupException(
+                        "--wal-dir is not supported; remove it, since the write-ahead log is always"
+                                + " in the data directory");
+            }
+            if (dataDir != null && dataDir.isEmpty()) {
+                throw new StartupException("--data-dir is empty; give it a value or remove it");
+            }
             String member = name.isEmpty() ? "default" : name;
             Path directory =
-                    ServerConfig.path(
-                            "data-dir", dataDir.isEmpty() ? member + ".jangada" : dataDir);
+                    DataLocation.path(
+                            "data-dir", dataDir == null ? member + DataLocation.SUFFIX : dataDir);
             InitialCluster members = members(member);
             ServerRestore.checkEmpty(directory);
-            if (!walDir.isEmpty()) {
-                ForeignDataCheck.checkWalDir(ServerConfig.path("wal-dir", walDir));
-                System.err.println(
-                        "jangada: --wal-dir has no effect: the write-ahead log is in the data"
-                                + " directory");
-            }
             BackupKeyOption.FileAction restore =
                     backup -> restoreFile(backup, directory, members, member, revisionBump);
             boolean existed = Files.exists(directory, LinkOption.NOFOLLOW_LINKS);

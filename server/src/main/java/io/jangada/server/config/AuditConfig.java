@@ -19,7 +19,7 @@ public record AuditConfig(Path path, long fileBytesMax, int filesMax, boolean re
         String path = flags.text(ServerFlags.AUDIT_LOG_PATH);
         AuditConfig config =
                 new AuditConfig(
-                        ServerConfig.path(ServerFlags.AUDIT_LOG_PATH.name(), path),
+                        DataLocation.path(ServerFlags.AUDIT_LOG_PATH.name(), path),
                         flags.get(ServerFlags.AUDIT_LOG_MAX_BYTES, warnings),
                         flags.get(ServerFlags.AUDIT_LOG_MAX_FILES, warnings).intValue(),
                         flags.get(ServerFlags.AUDIT_LOG_READS));
@@ -29,12 +29,6 @@ public record AuditConfig(Path path, long fileBytesMax, int filesMax, boolean re
                             + " must name a file, was "
                             + path
                             + "; the audit log cannot go to a standard stream");
-        }
-        if (path.isEmpty() && config.reads) {
-            warnings.add(
-                    ServerFlags.AUDIT_LOG_READS
-                            + " has no effect without "
-                            + ServerFlags.AUDIT_LOG_PATH);
         }
         return path.isEmpty() ? null : config;
     }

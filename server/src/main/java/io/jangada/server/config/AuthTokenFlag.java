@@ -6,14 +6,16 @@ import io.jangada.tls.Pem;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.Key;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 import javax.crypto.spec.SecretKeySpec;
 
@@ -25,6 +27,11 @@ public final class AuthTokenFlag {
 
     /** A token states its expiry in whole seconds. */
     private static final Duration TTL_MIN = Duration.ofSeconds(1);
+
+    /** Text, in any encoding, with more around it than the line feed that ends a Unix file. */
+    private static final Pattern PADDED_TEXT =
+            Pattern.compile(
+                    "(?s)(?!\\p{Graph}(.*\\p{Graph})?\\n?\\z)[\\p{Print}\\s\\x00\\xEF\\xBB\\xBF\\xFE\\xFF]+");
 
     private AuthTokenFlag() {}
 
@@ -46,11 +53,19 @@ public final class AuthTokenFlag {
             if (equals < 1) {
                 throw invalid("\"" + parts[i] + "\" is not of the form name=value");
             }
-            options.put(parts[i].substring(0, equals), parts[i].substring(equals + 1));
-        }
-        for (String option : options.keySet()) {
+            String option = parts[i].substring(0, equals);
             if (simple || !JWT_OPTIONS.contains(option)) {
-                warnings.add("%s: %s tokens have no option %s".formatted(FLAG, parts[0], option));
+                throw invalid(
+                        "%s tokens have no option %s; %s"
+                                .formatted(
+                                        parts[0],
+                                        option,
+                                        simple
+                                                ? "their lifetime is " + ServerFlags.AUTH_TOKEN_TTL
+                                                : "use " + String.join(", ", JWT_OPTIONS)));
+            }
+            if (options.put(option, parts[i].substring(equals + 1)) != null) {
+                throw invalid(option + " is given twice; keep one");
             }
         }
         if (simple) {
@@ -71,7 +86,7 @@ public final class AuthTokenFlag {
                 FilePermissionCheck.check(
                         Path.of(privateKey), "600", flags.get(ServerFlags.SECURE), warnings);
             }
-            return loadKeys(method, options, ttl(options.getOrDefault("ttl", "5m"), warnings));
+            return loadKeys(method, options, ttl(flags, options.get("ttl"), warnings), warnings);
         } catch (NoSuchFileException missing) {
             throw invalid(missing.getMessage() + " does not exist");
         } catch (IOException | IllegalArgumentException unusable) {
@@ -79,8 +94,18 @@ public final class AuthTokenFlag {
         }
     }
 
-    private static Duration ttl(String text, List<String> warnings) throws StartupException {
+    private static Duration ttl(Flags flags, @Nullable String text, List<String> warnings)
+            throws StartupException {
+        Flag<Long> general = ServerFlags.AUTH_TOKEN_TTL;
+        // ServerConfig reports the warnings of this flag.
+        long seconds = flags.get(general, new ArrayList<>());
+        if (text == null) {
+            return Duration.ofSeconds(seconds);
+        }
         Duration ttl = new FlagValue(FLAG, text, warnings).duration();
+        if (seconds != ttl.toSeconds() && seconds != Long.parseLong(general.defaultValue())) {
+            throw invalid("ttl=%s contradicts %s=%d; remove one".formatted(text, general, seconds));
+        }
         if (ttl.compareTo(TTL_MIN) >= 0) {
             return ttl;
         }
@@ -89,7 +114,7 @@ public final class AuthTokenFlag {
     }
 
     private static JwtTokens loadKeys(
-            String method, SortedMap<String, String> options, Duration ttl)
+            String method, SortedMap<String, String> options, Duration ttl, List<String> warnings)
             throws IOException, StartupException {
         String privateKeyFile = options.getOrDefault("priv-key", "");
         String publicKeyFile = options.getOrDefault("pub-key", privateKeyFile);
@@ -98,7 +123,13 @@ public final class AuthTokenFlag {
             throw invalid("priv-key is missing");
         }
         if (isSymmetric) {
-            byte[] secret = Files.readAllBytes(Path.of(privateKeyFile));
+            byte[] secret = TextFile.bytes(Path.of(privateKeyFile), TextFile.SECRET_BYTES_MAX);
+            if (PADDED_TEXT.matcher(new String(secret, StandardCharsets.ISO_8859_1)).matches()) {
+                warnings.add(
+                        ("%s: the byte order mark, line break or space around the secret in %s is"
+                             + " part of it, as in etcd; give every member the same bytes")
+                                .formatted(FLAG, privateKeyFile));
+            }
             Key key = new SecretKeySpec(secret, "HmacSHA" + method.substring(2));
             return new JwtTokens(method, key, key, ttl);
         }

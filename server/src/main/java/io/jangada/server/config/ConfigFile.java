@@ -1,6 +1,5 @@
 package io.jangada.server.config;
 
-import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.ScalarNode;
@@ -8,170 +7,173 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * Translates the YAML file of {@code --config-file} into flags. Text stays as it is written, so a
- * member named {@code on} or {@code 010} keeps that name.
+ * Translates the YAML file of {@code --config-file} into settings, and refuses an unknown key. Text
+ * stays as it is written, so a member named {@code on} or {@code 010} keeps that name.
  */
 final class ConfigFile {
     private static final String CLIENT_SECTION = "client-transport-security";
     private static final String PEER_SECTION = "peer-transport-security";
     private static final String SOCKET_SECTION = "socket-options";
+    private static final String DISCOVERY_SECTION = "discovery-config";
 
-    /**
-     * Keys of the two sections that etcd accepts and ignores. The first two come from old versions
-     * of its sample file and are still widely copied.
-     */
-    private static final Set<String> IGNORED_IN_SECTIONS =
-            Set.of("ca-file", "peer-client-cert-auth", "skip-client-san-verification");
+    private static final List<String> SECTIONS =
+            List.of(CLIENT_SECTION, PEER_SECTION, SOCKET_SECTION, DISCOVERY_SECTION);
 
-    /** An unknown key that resembles one of these affects security or the location of data. */
-    private static final List<String> CRITICAL_KEYS =
+    /** The keys that etcd has in both sections for TLS. */
+    private static final List<String> TLS_KEYS =
             List.of(
-                    ServerFlags.DATA_DIR.name(),
-                    CLIENT_SECTION,
-                    PEER_SECTION,
-                    "clienttlsinfo",
-                    "peertlsinfo",
-                    ServerFlags.AUTH_TOKEN.name(),
-                    ServerFlags.CIPHER_SUITES.name(),
-                    ServerFlags.HOST_WHITELIST.name(),
-                    ServerFlags.TLS_MIN_VERSION.name());
+                    "cert-file",
+                    "key-file",
+                    "client-cert-file",
+                    "client-key-file",
+                    "client-cert-auth",
+                    "trusted-ca-file",
+                    "auto-tls",
+                    "allowed-cn",
+                    "allowed-hostname",
+                    "crl-file");
 
-    private static final int TYPOS_MAX = 2;
     private static final int VALUE_CHARACTERS_MAX = 1 << 16;
-
-    /** Stands for a mapping or a nested list where text is expected. */
-    private static final String NOT_TEXT = "given";
 
     private final String file;
     private final YamlFile yaml;
     private final List<String> warnings;
-    private final SortedMap<String, String> values = new TreeMap<>();
-    private final SortedMap<String, List<String>> lists = new TreeMap<>();
-    private final List<String> notUnderstood = new ArrayList<>();
+    private final List<Setting> settings = new ArrayList<>();
+
+    /** The nodes that gave a setting its value. */
+    private final Set<Node> used = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private ConfigFile(String file, List<String> warnings) {
         this.file = file;
-        this.warnings = new ArrayList<>(warnings);
-        this.yaml = new YamlFile(file, this.warnings);
+        this.warnings = warnings;
+        this.yaml = new YamlFile(file);
     }
 
-    /** Returns the flags that {@code file} sets; their warnings begin with {@code warnings}. */
-    static Flags read(String file, List<String> warnings) throws StartupException {
+    /** Returns the settings in {@code file} that have a value. Two keys may give the same one. */
+    static List<Setting> read(String file, List<String> warnings) throws StartupException {
         return new ConfigFile(file, warnings).read();
     }
 
-    private Flags read() throws StartupException {
-        SortedMap<String, Node> entries = new TreeMap<>(yaml.read());
-        Node clients = entries.remove(CLIENT_SECTION);
-        Node peers = entries.remove(PEER_SECTION);
-        for (Map.Entry<String, Node> entry : entries.entrySet()) {
-            readTopLevel(entry.getKey(), entry.getValue());
-        }
-        // etcd reads TLS settings from the sections alone, so these override top-level keys.
-        readSection(CLIENT_SECTION, clients);
-        readSection(PEER_SECTION, peers);
-        if (values.containsKey(ServerFlags.LISTEN_CLIENT_URLS.name())) {
-            // etcd requires advertise-client-urls with it only in flags and the environment.
-            values.putIfAbsent(
-                    ServerFlags.ADVERTISE_CLIENT_URLS.name(),
-                    ServerFlags.ADVERTISE_CLIENT_URLS.defaultValue());
-        }
-        return new Flags(values, lists, warnings, notUnderstood);
+    /** Whether {@code name} is a key at any level. */
+    static boolean isKey(String name) {
+        return KnownFlags.current().contains(KnownFlags.canonicalName(name))
+                || SECTIONS.contains(name)
+                || TLS_KEYS.contains(name);
     }
 
-    private void readTopLevel(String key, Node value) throws StartupException {
-        String flag = KnownFlags.canonicalName(key);
-        if (KnownFlags.isKnown(flag) && !flag.equals(ServerFlags.CONFIG_FILE.name())) {
-            set(flag, key, value);
-        } else if (key.equals(SOCKET_SECTION) && value instanceof MappingNode options) {
-            readSocketOptions(options);
-        } else if (isCritical(key) && isEnabled(value)) {
-            notUnderstood.add(key + " in " + file + " is not a known setting");
-        } else if (!isEmpty(value) && value.getAnchor() == null) { // an anchor is for merging
-            warnings.add(key + " in " + file + " is not a known setting");
-        }
-    }
-
-    private void readSocketOptions(MappingNode options) throws StartupException {
-        for (Map.Entry<String, Node> entry : yaml.entries(options).entrySet()) {
-            String flag = "socket-" + entry.getKey();
-            String path = SOCKET_SECTION + "." + entry.getKey();
-            if (KnownFlags.isKnown(flag)) {
-                set(flag, path, entry.getValue());
-            } else if (!isEmpty(entry.getValue())) {
-                warnings.add(path + " in " + file + " is not a known setting");
-            }
-        }
-    }
-
-    private void readSection(String section, @Nullable Node content) throws StartupException {
-        if (!(content instanceof MappingNode mapping)) {
-            if (content != null && isEnabled(content)) {
-                notUnderstood.add(section + " in " + file + " is not a mapping of NAME: VALUE");
-            }
-            return;
-        }
-        for (Map.Entry<String, Node> entry : yaml.entries(mapping).entrySet()) {
+    private List<Setting> read() throws StartupException {
+        Map<String, Node> unknown = new LinkedHashMap<>();
+        String previous = "";
+        for (Map.Entry<String, Node> entry : yaml.read().entrySet()) {
             String key = entry.getKey();
-            String path = section + "." + key;
-            String flag = KnownFlags.canonicalName(flagOf(section, key));
-            if (KnownFlags.isKnown(flag) && !flag.equals(ServerFlags.CONFIG_FILE.name())) {
-                set(flag, path, entry.getValue());
-            } else if (isEnabled(entry.getValue())) {
-                if (IGNORED_IN_SECTIONS.contains(key)) {
-                    warnings.add(path + " in " + file + " has no effect, as in etcd");
-                } else {
-                    notUnderstood.add(path + " in " + file + " is not a known setting");
+            if (previous.equals(PEER_SECTION) && TLS_KEYS.contains(key)) {
+                throw new StartupException(
+                        "%s follows %s without being part of it; indent it, or move it to %s"
+                                .formatted(origin(key), PEER_SECTION, CLIENT_SECTION));
+            }
+            if (SECTIONS.contains(key)) {
+                for (Map.Entry<String, Node> inner : section(key, entry.getValue()).entrySet()) {
+                    readInSection(key, inner.getKey(), inner.getValue());
+                }
+            } else if (!set(key, key, entry.getValue())) {
+                unknown.put(key, entry.getValue());
+            }
+            previous = key;
+        }
+        List<String> keys =
+                Stream.concat(SECTIONS.stream(), KnownFlags.current().stream()).toList();
+        for (Map.Entry<String, Node> entry : unknown.entrySet()) {
+            Optional<String> nearest = Spelling.nearest(entry.getKey(), keys);
+            // A key may exist only to hold an anchor that a setting refers to.
+            boolean isAliased =
+                    used.contains(entry.getValue()) || yaml.isResolved(entry.getValue());
+            if (!isAliased || nearest.isPresent()) {
+                throw unknown(entry.getKey(), nearest.filter(key -> !key.equals(entry.getKey())));
+            }
+        }
+        return settings;
+    }
+
+    private Map<String, Node> section(String path, Node content) throws StartupException {
+        if (content instanceof MappingNode mapping) {
+            return yaml.entries(mapping);
+        }
+        if (!isEmpty(content)) {
+            throw new StartupException(origin(path) + " is not a mapping of NAME: VALUE");
+        }
+        return Map.of();
+    }
+
+    private void readInSection(String section, String key, Node value) throws StartupException {
+        String path = section + "." + key;
+        if (section.equals(DISCOVERY_SECTION) && key.equals("client")) {
+            for (Map.Entry<String, Node> entry : section(path, value).entrySet()) {
+                if (entry.getKey().equals("endpoints")) {
+                    set("discovery-endpoints", path + ".endpoints", entry.getValue());
                 }
             }
+        } else if (section.equals(CLIENT_SECTION) && key.equals("skip-client-san-verification")) {
+            if (!isEmpty(value) && !asBoolean(text(path, value)).equals("false")) {
+                warnings.add(origin(path) + " has no effect, as in etcd");
+            }
+        } else if (key.equals("ca-file")) {
+            // Old versions of etcd's sample file have this key, without a value.
+            if (!isEmpty(value)) {
+                throw unknown(path, Optional.of("trusted-ca-file"));
+            }
+        } else if (!set(flagOf(section, key), path, value)) {
+            throw unknown(path, Spelling.nearest(key, TLS_KEYS));
         }
     }
 
     private static String flagOf(String section, String key) {
         boolean isPeer = section.equals(PEER_SECTION);
+        if (!isPeer && !section.equals(CLIENT_SECTION)) {
+            return section.substring(0, section.indexOf('-') + 1) + key;
+        }
         return switch (key) {
             case "allowed-cn", "allowed-hostname" -> (isPeer ? "peer-cert-" : "client-cert-") + key;
             case "crl-file" -> (isPeer ? "peer-" : "client-") + key;
-            default -> isPeer ? "peer-" + key : key;
+            default -> isPeer && !key.startsWith("peer-") ? "peer-" + key : key;
         };
     }
 
-    private void set(String flag, String key, Node value) throws StartupException {
+    /** Returns false if a file cannot set a flag with that name. */
+    private boolean set(String name, String path, Node value) throws StartupException {
+        String flag = KnownFlags.canonicalName(name);
+        if (!KnownFlags.isKnown(flag) || flag.equals(ServerFlags.CONFIG_FILE.name())) {
+            return false;
+        }
+        used.add(value);
         List<Node> nodes = value instanceof SequenceNode list ? list.getValue() : List.of(value);
         List<String> items = new ArrayList<>();
         int characters = -1;
         for (Node node : nodes) {
-            items.add(text(node));
+            used.add(node);
+            items.add(text(path, node));
             characters += items.getLast().length() + 1;
             if (characters > VALUE_CHARACTERS_MAX) {
-                throw yaml.error("has too long a value for " + key);
+                throw yaml.error("has too long a value for " + path);
             }
         }
-        if (KnownFlags.isSupported(flag)
-                && !nodes.stream().allMatch(ScalarNode.class::isInstance)) {
-            notUnderstood.add(key + " in " + file + " is neither text nor a list of texts");
-        }
         String text = asFlagValue(flag, String.join(",", items));
-        if (text.isEmpty()) {
-            return;
+        if (!text.isEmpty()) {
+            // A common name may contain a comma.
+            boolean keepsItems = value instanceof SequenceNode && flag.endsWith("-allowed-cn");
+            settings.add(new Setting(flag, text, origin(path), keepsItems ? items : List.of()));
         }
-        String earlier = values.put(flag, text);
-        if (earlier != null && !earlier.equals(text)) {
-            warnings.add("%s in %s overrides another key for --%s".formatted(key, file, flag));
-        }
-        lists.remove(flag);
-        if (value instanceof SequenceNode && flag.endsWith("-allowed-cn")) {
-            lists.put(flag, items); // A common name may contain a comma.
-        }
+        return true;
     }
 
     /** In etcd's file a duration is in nanoseconds, and YAML has more words for a boolean. */
@@ -194,27 +196,31 @@ final class ConfigFile {
         };
     }
 
-    private static boolean isCritical(String key) {
-        return CRITICAL_KEYS.stream().anyMatch(known -> KnownFlags.isNear(known, key, TYPOS_MAX));
-    }
-
-    /** Whether ignoring {@code value} could drop something that the file asks for. */
-    private static boolean isEnabled(Node value) {
-        return !isEmpty(value) && !asBoolean(text(value)).equals("false");
-    }
-
     private static boolean isEmpty(Node value) {
         return switch (value) {
             case SequenceNode list -> list.getValue().isEmpty();
-            case MappingNode mapping -> mapping.getValue().isEmpty();
-            default -> text(value).isEmpty();
+            case ScalarNode scalar -> YamlFile.isNull(scalar) || scalar.getValue().isEmpty();
+            default -> false;
         };
     }
 
-    private static String text(Node node) {
+    private String text(String path, Node node) throws StartupException {
         if (!(node instanceof ScalarNode scalar)) {
-            return NOT_TEXT;
+            throw new StartupException(
+                    origin(path) + " is neither text nor a list of texts; check the indentation");
         }
         return YamlFile.isNull(scalar) ? "" : scalar.getValue();
+    }
+
+    private String origin(String path) {
+        return path + " in " + file;
+    }
+
+    private StartupException unknown(String path, Optional<String> nearest) {
+        return new StartupException(
+                origin(path)
+                        + " is not a known setting; "
+                        + nearest.map(key -> "did you mean " + key + "?")
+                                .orElse("correct or remove it"));
     }
 }

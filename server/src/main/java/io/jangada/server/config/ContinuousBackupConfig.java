@@ -38,10 +38,10 @@ public record ContinuousBackupConfig(
                     Path.of(keyFile), "600", flags.get(ServerFlags.SECURE), warnings);
         }
         if (config.target.isEmpty()) {
-            if (!keyFile.isEmpty()) {
-                warnings.add("--backup-key-file has no effect without --backup-to");
-            }
             return null;
+        }
+        if (!config.target.contains("://")) {
+            var _ = DataLocation.path(ServerFlags.BACKUP_TO.name(), config.target);
         }
         try {
             config.openTarget(dataDir).close();

@@ -45,14 +45,17 @@ public record FlagType<T>(String placeholder, Parser<T> parser) {
         return new FlagType<>(placeholder, value -> value.clamped(min, max));
     }
 
-    /** An unsigned integer that means the default outside the bounds. */
-    static FlagType<Long> inRangeOrDefault(String placeholder, long min, long max) {
+    /**
+     * An unsigned integer that means the default below {@code min}, and is refused above {@code
+     * max}.
+     */
+    static FlagType<Long> defaultBelowRange(String placeholder, long min, long max) {
         return new FlagType<>(
                 placeholder,
                 value -> {
                     long given = value.clamped(0, Long.MAX_VALUE);
-                    if (min <= given && given <= max) {
-                        return given;
+                    if (min <= given) {
+                        return value.inRange(min, max);
                     }
                     long used = value.asDefault().inRange(min, max);
                     value.warn(

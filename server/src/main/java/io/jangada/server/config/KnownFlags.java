@@ -1,13 +1,11 @@
 package io.jangada.server.config;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Classifies the name of a flag: supported, as one of {@link ServerFlags}, ignored or unknown. */
@@ -26,14 +24,15 @@ final class KnownFlags {
     static final Set<String> DISCOVERY =
             Set.of("discovery", "discovery-srv", "discovery-endpoints", "discovery-token");
 
+    /** Any value but {@code off} is an error. */
+    static final String PROXY = "proxy";
+
+    /** Any value is an error. */
+    static final String WAL_DIR = "wal-dir";
+
     /** The flags of etcd 3.4 to 3.6 that are accepted with a warning and have no effect. */
     static final List<IgnoredGroup> IGNORED_GROUPS =
             List.of(
-                    new IgnoredGroup(
-                            "The write-ahead log is always in the data directory. A new member"
-                                    + " refuses to start if this directory holds etcd's files.",
-                            names(ServerFlags.WAL_DIR.name()),
-                            names()),
                     new IgnoredGroup("Pre-vote is always enabled.", names(), names("pre-vote")),
                     new IgnoredGroup(
                             "Every write is fsynced before it is acknowledged.",
@@ -98,10 +97,12 @@ final class KnownFlags {
                             "Jangada has no such setting.",
                             names(
                                     "raft-read-timeout raft-write-timeout",
-                                    "wait-cluster-ready-timeout downgrade-check-time"),
+                                    "wait-cluster-ready-timeout downgrade-check-time",
+                                    "grpc-additional-server-options snapshot-catch-up-entries"),
                             names(
                                     "initial-election-tick-advance socket-reuse-port",
-                                    "socket-reuse-address set-member-localaddr")));
+                                    "socket-reuse-address set-member-localaddr",
+                                    "next-cluster-version-compatible")));
 
     private static final SortedSet<String> IGNORED = ignored(IgnoredGroup::withValue);
     private static final SortedSet<String> IGNORED_SWITCHES = ignored(IgnoredGroup::switches);
@@ -109,14 +110,14 @@ final class KnownFlags {
     /** Flags of etcd 0.4 that etcd still accepts and ignores. They need no value. */
     static final SortedSet<String> OBSOLETE =
             names(
-                    "cluster-active-size cluster-remove-delay cluster-sync-interval config force",
+                    "cluster-active-size cluster-remove-delay cluster-sync-interval force",
                     "max-result-buffer max-retry-attempts peer-heartbeat-interval",
                     "peer-election-timeout retry-interval snapshot v vv",
                     "test.coverprofile test.outputdir");
 
     private KnownFlags() {}
 
-    private static Stream<Flag<?>> supported() {
+    static Stream<Flag<?>> supported() {
         return ServerFlags.GROUPS.stream().flatMap(group -> group.flags().stream());
     }
 
@@ -129,7 +130,15 @@ final class KnownFlags {
                 || IGNORED.contains(name)
                 || IGNORED_SWITCHES.contains(name)
                 || OBSOLETE.contains(name)
-                || isExperimental(name);
+                || name.equals(WAL_DIR);
+    }
+
+    /** Whether the flag is known, and no value of it has any effect. */
+    static boolean isIgnored(String name) {
+        return isKnown(name)
+                && !isSupported(name)
+                && !DISCOVERY.contains(name)
+                && !List.of(PROXY, WAL_DIR).contains(name);
     }
 
     /** Whether the flag is boolean, and so true without a value. */
@@ -139,14 +148,6 @@ final class KnownFlags {
                 || supported().anyMatch(flag -> flag.name().equals(name) && flag.isSwitch());
     }
 
-    /** Whether the flag's {@code experimental-} spelling needs no value, as when it was ignored. */
-    static boolean mayLackValue(String name) {
-        return isSwitch(name)
-                || name.startsWith("distributed-tracing-")
-                || name.equals(ServerFlags.WARNING_UNARY_REQUEST_DURATION.name())
-                || name.equals(ServerFlags.WARNING_APPLY_DURATION.name());
-    }
-
     /** Whether the flag's value is a duration. */
     static boolean isDuration(String name) {
         return supported()
@@ -154,45 +155,24 @@ final class KnownFlags {
                         flag.name().equals(name) && flag.placeholder().equals(FlagType.TIME));
     }
 
-    /** Removes the prefix {@code experimental-} from the name of a supported flag. */
+    /** Removes the prefix {@code experimental-} from the name of a known flag. */
     static String canonicalName(String name) {
-        String bare = isExperimental(name) ? name.substring(EXPERIMENTAL.length()) : name;
-        return isSupported(bare) ? bare : name;
+        String bare = name.startsWith(EXPERIMENTAL) ? name.substring(EXPERIMENTAL.length()) : name;
+        return isKnown(bare) ? bare : name;
     }
 
-    /** Every name with this prefix is accepted, and it may or may not take a value. */
-    static boolean isExperimental(String name) {
-        return name.startsWith(EXPERIMENTAL);
+    /** The names that a user may have meant, which excludes the obsolete ones. */
+    static SortedSet<String> current() {
+        SortedSet<String> all = names(WAL_DIR);
+        all.addAll(IGNORED);
+        all.addAll(IGNORED_SWITCHES);
+        supported().forEach(flag -> all.add(flag.name()));
+        return all;
     }
 
     /** Returns the known flag that {@code name} is most likely a typo of. */
     static Optional<String> nearest(String name) {
-        SortedSet<String> all = new TreeSet<>(IGNORED);
-        all.addAll(IGNORED_SWITCHES);
-        supported().forEach(flag -> all.add(flag.name()));
-        return all.stream()
-                .filter(flag -> isNear(flag, name, 3))
-                .min(Comparator.comparingInt(flag -> distance(flag, name)));
-    }
-
-    /** Whether at most {@code edits} single-letter edits turn {@code a} into {@code b}. */
-    static boolean isNear(String a, String b, int edits) {
-        return Math.abs(a.length() - b.length()) <= edits && distance(a, b) <= edits;
-    }
-
-    /** Returns the Levenshtein distance between {@code a} and {@code b}. */
-    private static int distance(String a, String b) {
-        int[] row = IntStream.rangeClosed(0, b.length()).toArray();
-        for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= b.length(); j++) {
-                int replaced = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(replaced, 1 + Math.min(row[j - 1], row[j]));
-            }
-        }
-        return row[b.length()];
+        return Spelling.nearest(name, current());
     }
 
     private static SortedSet<String> ignored(Function<IgnoredGroup, SortedSet<String>> kind) {

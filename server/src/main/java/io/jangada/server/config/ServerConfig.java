@@ -140,17 +140,15 @@ public record ServerConfig(
         String name = flags.text(ServerFlags.NAME);
         List<MemberUrl> advertisePeers = flags.get(ServerFlags.INITIAL_ADVERTISE_PEER_URLS);
         String reads = flags.get(ServerFlags.LINEARIZABLE_READS);
-        Path directory =
-                path(
-                        ServerFlags.DATA_DIR.name(),
-                        flags.text(ServerFlags.DATA_DIR, name + ".jangada"));
+        Path directory = DataLocation.dataDirectory(flags, data);
         List<MemberUrl> listenPeers = flags.get(ServerFlags.LISTEN_PEER_URLS);
         List<MemberUrl> listenClients = flags.get(ServerFlags.LISTEN_CLIENT_URLS);
         List<MemberUrl> advertiseClients = readAdvertiseClientUrls(flags);
         List<MemberUrl> metrics = flags.get(ServerFlags.LISTEN_METRICS_URLS);
         HttpConfig web = HttpConfig.of(flags);
         boolean hasMember = data.hasMember(directory);
-        List<String> warnings = initialWarnings(flags, hasMember);
+        List<String> warnings = new ArrayList<>(flags.warnings());
+        Protections.check(flags, hasMember, warnings);
         ResourceFlags resources = new ResourceFlags(flags, warnings);
         InitialCluster cluster = cluster(flags, name, advertisePeers, hasMember, warnings);
         // Check first, because a self-signed certificate is written into the directory below.
@@ -233,23 +231,6 @@ public record ServerConfig(
             return; // The data directory overrides the --initial-* flags.
         }
         cluster.requireMember(name, advertisePeerUrls);
-    }
-
-    /**
-     * Refuses a new member whose critical settings are not understood. A member that has data only
-     * warns, so that an upgrade does not stop it.
-     */
-    private static List<String> initialWarnings(Flags flags, boolean hasMember)
-            throws StartupException {
-        if (!flags.notUnderstood().isEmpty() && !hasMember) {
-            throw new StartupException(
-                    flags.notUnderstood().getFirst()
-                            + "; correct or remove it, since it may affect security or the location"
-                            + " of data");
-        }
-        List<String> warnings = new ArrayList<>(flags.warnings());
-        warnings.addAll(flags.notUnderstood());
-        return warnings;
     }
 
     private static BackupFormat backupFormat(Flags flags) throws StartupException {

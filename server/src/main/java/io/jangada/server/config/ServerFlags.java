@@ -6,9 +6,9 @@ import static io.jangada.server.config.FlagType.SWITCH;
 import static io.jangada.server.config.FlagType.URLS;
 import static io.jangada.server.config.FlagType.clamped;
 import static io.jangada.server.config.FlagType.clampedInterval;
+import static io.jangada.server.config.FlagType.defaultBelowRange;
 import static io.jangada.server.config.FlagType.durationInRange;
 import static io.jangada.server.config.FlagType.inRange;
-import static io.jangada.server.config.FlagType.inRangeOrDefault;
 import static io.jangada.server.config.FlagType.interval;
 import static io.jangada.server.config.FlagType.oneOf;
 import static io.jangada.server.config.FlagType.positive;
@@ -76,8 +76,8 @@ public final class ServerFlags {
     public static final Flag<String> CONFIG_FILE =
             MEMBER.flag("config-file", FILE)
                     .help(
-                            "Read all settings from this YAML file. Other flags and ETCD_*"
-                                    + " variables are then ignored.");
+                            "Also read settings from this YAML file. A flag or variable that"
+                                    + " contradicts it is refused.");
     public static final Flag<String> NAME =
             MEMBER.flag("name", text("NAME"), "default")
                     .help(
@@ -239,7 +239,9 @@ public final class ServerFlags {
                                 + " gates have no effect.");
     public static final Flag<Long> MEMORY_BUDGET_BYTES =
             LIMITS.flag(MemoryBudget.FLAG, clamped("BYTES", 0, Long.MAX_VALUE), 0)
-                    .shownAs("the container's memory limit, or 536870912, which is 512 MiB")
+                    .shownAs(
+                            "the memory limit of the member's own container or service, or"
+                                    + " 536870912, which is 512 MiB")
                     .help(
                             "Memory of the whole process, whatever the size of the store: heap,"
                                 + " network buffers, the storage engine's caches and the JVM. At"
@@ -399,9 +401,11 @@ public final class ServerFlags {
                                     + " jwt,sign-method=RS256,priv-key=FILE,pub-key=FILE,ttl=5m.");
     public static final Flag<Long> AUTH_TOKEN_TTL =
             AUTH.flag("auth-token-ttl", clamped("SECONDS", 0, 1 << 30).defaultAt(0L), 300)
-                    .help("Time after which an unused simple token expires.");
+                    .help(
+                            "Time after which an unused simple token expires, or a JWT without the"
+                                    + " option ttl.");
     public static final Flag<Long> BCRYPT_COST =
-            AUTH.flag("bcrypt-cost", inRangeOrDefault("COST", 4, 31), 10)
+            AUTH.flag("bcrypt-cost", defaultBelowRange("COST", 4, 31), 10)
                     .help("Cost factor for hashing passwords with bcrypt, from 4 to 31.");
     public static final Flag<Boolean> STATUS_REQUIRES_LOGIN =
             AUTH.flag("status-requires-login", SWITCH, false)
@@ -606,9 +610,6 @@ public final class ServerFlags {
                     .help(
                             "Calls to trace in a million that belong to no trace. A call that"
                                     + " belongs to one is traced if its caller samples it.");
-
-    /** Not supported, but a new member looks for etcd's files there. */
-    public static final Flag<String> WAL_DIR = new Flag<>("wal-dir", text("DIR"), "", "", "");
 
     /** Only the command line can set it. */
     static final Flag<Boolean> VERSION = new Flag<>("version", SWITCH, "false", "", "");

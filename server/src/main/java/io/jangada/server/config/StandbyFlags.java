@@ -8,23 +8,16 @@ import io.jangada.transport.internal.text.ExceptionMessages;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads {@code --follow} and the flags that belong to it. */
 final class StandbyFlags {
-    private static final int PASSWORD_BYTES_MAX = 4096;
-
-    private static final List<Flag<String>> OPTIONS =
-            List.of(
-                    ServerFlags.FOLLOW_CACERT,
-                    ServerFlags.FOLLOW_CERT,
-                    ServerFlags.FOLLOW_KEY,
-                    ServerFlags.FOLLOW_USER,
-                    ServerFlags.FOLLOW_PASSWORD_FILE);
+    /** An editor or "echo" leaves these, and a zero byte is a sign of UTF-16. */
+    private static final Pattern STRAY_CHARACTER =
+            Pattern.compile("^\\h|\\h$|[\\p{Cc}\\uFEFF&&[^\\t]]");
 
     private StandbyFlags() {}
 
@@ -32,9 +25,6 @@ final class StandbyFlags {
     static @Nullable SourceSettings read(Flags flags, List<String> warnings)
             throws StartupException {
         if (!flags.isSet(ServerFlags.FOLLOW)) {
-            OPTIONS.stream()
-                    .filter(flags::isSet)
-                    .forEach(flag -> warnings.add(flag + " has no effect without --follow"));
             return null;
         }
         Path authorities = file(flags, ServerFlags.FOLLOW_CACERT);
@@ -121,16 +111,24 @@ final class StandbyFlags {
             return login[login.length - 1];
         }
         FilePermissionCheck.check(file, "600", flags.get(ServerFlags.SECURE), warnings);
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] start = in.readNBytes(PASSWORD_BYTES_MAX);
-            return new String(start, StandardCharsets.UTF_8)
-                    .replaceFirst("^\uFEFF", "")
-                    .lines()
-                    .findFirst()
-                    .orElse("");
+        String what = ServerFlags.FOLLOW_PASSWORD_FILE + " " + file;
+        String password;
+        try {
+            password =
+                    TextFile.read(file, TextFile.SECRET_BYTES_MAX).lines().findFirst().orElse("");
         } catch (IOException unreadable) {
-            throw new StartupException(
-                    "--follow-password-file " + file + " cannot be read", unreadable);
+            throw new StartupException(what + " cannot be read", unreadable);
         }
+        if (password.isEmpty()) {
+            throw new StartupException(what + " has no password in its first line");
+        }
+        Matcher stray = STRAY_CHARACTER.matcher(password);
+        if (stray.find()) {
+            throw new StartupException(
+                    ("%s has a stray %s in its first line; save the password alone as UTF-8, or"
+                                    + " give it in ETCD_FOLLOW_USER")
+                            .formatted(what, Character.getName(stray.group().charAt(0))));
+        }
+        return password;
     }
 }

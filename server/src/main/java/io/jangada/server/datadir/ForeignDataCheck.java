@@ -8,8 +8,8 @@ import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Inspection;
 import io.jangada.node.storage.ReadOnlyDisk;
+import io.jangada.server.config.DataLocation;
 import io.jangada.server.config.Flags;
-import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.ServerFlags;
 import io.jangada.server.config.StartupException;
 
@@ -47,11 +47,6 @@ public final class ForeignDataCheck {
         // etcd takes member/wal as the sign of its own directory, so it may have run here last.
         boolean hasOwnData = hasOwnData(dataDir) && !Files.isDirectory(member.resolve("wal"));
         String etcd = describeEtcd("--data-dir " + dataDir, dataDir);
-        boolean etcdInDataDir = etcd != null;
-        if (etcd == null && flags.isSet(ServerFlags.WAL_DIR)) {
-            Path walDir = ServerConfig.path("wal-dir", flags.text(ServerFlags.WAL_DIR));
-            etcd = hasOwnData && !Files.isReadable(walDir) ? null : describeWalDir(walDir);
-        }
         if (hasOwnData) {
             refuseCopiedDatabase(flags, dataDir);
             if (etcd != null) {
@@ -64,19 +59,47 @@ public final class ForeignDataCheck {
             throw new StartupException(MigrationAdvice.ofCopiedBackup(flags, dataDir, database));
         }
         if (etcd != null) {
-            Path target = etcdInDataDir ? MigrationAdvice.beside(dataDir) : dataDir;
+            Path target = MigrationAdvice.beside(dataDir);
             throw new StartupException(
                     etcd + ". " + MigrationAdvice.of(flags, target, findEtcdDatabase(dataDir)));
         }
         refuseJournal(dataDir, "Give the server a --data-dir of its own");
-        if (flags.isSet(ServerFlags.DATA_DIR)) {
-            return; // The name then need not be a valid file name.
+        if (!flags.isSet(ServerFlags.DATA_DIR)
+                && !flags.isSet(ServerFlags.FOLLOW)
+                && flags.get(ServerFlags.INITIAL_CLUSTER_STATE).equals("new")) {
+            refuseOtherDefault(flags, dataDir, Path.of("").toAbsolutePath());
         }
-        Path etcdDefault = Path.of(flags.text(ServerFlags.NAME) + ".etcd");
-        if (Files.isDirectory(etcdDefault)) {
-            warnings.add(
-                    "%s looks like etcd's default data directory; this member starts empty in %s"
-                            .formatted(etcdDefault, dataDir));
+    }
+
+    /**
+     * A lost or misspelt name or data directory leads to a default directory, which is empty. The
+     * members of an initial cluster may share a working directory, and check their names anyway.
+     *
+     * @param here the working directory
+     */
+    static void refuseOtherDefault(Flags flags, Path dataDir, Path here) throws StartupException {
+        String etcdDefault = flags.text(ServerFlags.NAME) + ".etcd";
+        List<Path> neighbours;
+        try {
+            neighbours = list(here);
+        } catch (IOException _) {
+            return; // The member has no default directory in a folder that it cannot read.
+        }
+        for (Path other : Stream.concat(Stream.of(here), neighbours.stream()).toList()) {
+            String name = here.relativize(other).toString();
+            boolean isCandidate =
+                    name.isEmpty()
+                            || (name.endsWith(DataLocation.SUFFIX)
+                                    && !flags.isSet(ServerFlags.INITIAL_CLUSTER));
+            if (name.equals(etcdDefault)
+                    ? Files.isDirectory(other.resolve(DataDirectory.MEMBER))
+                    : isCandidate && hasOwnData(other)) {
+                throw new StartupException(
+                        ("this member would start an empty cluster in %s, but %s holds the data of"
+                                        + " a member; check --name, or set --data-dir to the one"
+                                        + " that you mean")
+                                .formatted(dataDir, other));
+            }
         }
     }
 
@@ -111,14 +134,6 @@ public final class ForeignDataCheck {
                             || (BboltReader.isBbolt(file) && EtcdSchema.hasHash(Files.size(file))));
         } catch (IOException _) {
             return false;
-        }
-    }
-
-    /** Refuses the {@code --wal-dir} of a restore if etcd's files are in it. */
-    public static void checkWalDir(Path walDir) throws StartupException {
-        String etcd = describeWalDir(walDir);
-        if (etcd != null) {
-            throw new StartupException(etcd + "; name another directory or omit the flag");
         }
     }
 
@@ -196,10 +211,6 @@ public final class ForeignDataCheck {
         }
         return !journal.toAbsolutePath().normalize().endsWith(DataDirectory.MEMBER)
                 && Files.exists(journal.resolve("vote"));
-    }
-
-    private static @Nullable String describeWalDir(Path walDir) throws StartupException {
-        return describeEtcd("--wal-dir " + walDir, walDir);
     }
 
     private static @Nullable String describeEtcd(String name, Path directory)

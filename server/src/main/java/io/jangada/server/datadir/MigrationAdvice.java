@@ -52,11 +52,8 @@ final class MigrationAdvice {
                 database != null && ownUrls != null && members.size() == 1
                         ? fromDatabase(database, restore)
                         : fromSnapshot(flags, restore);
-        return "Nothing was changed. %s, and then start this server with --data-dir %s%s. See docs/start/migration.md"
-                .formatted(
-                        steps,
-                        quote(target.toString()),
-                        flags.isSet(ServerFlags.WAL_DIR) ? " and without --wal-dir" : "");
+        return "Nothing was changed. %s, and then start this server with --data-dir %s. See docs/start/migration.md"
+                .formatted(steps, quote(target.toString()));
     }
 
     /** Returns the advice for a backup that was copied to etcd's {@code member/snap/db}. */

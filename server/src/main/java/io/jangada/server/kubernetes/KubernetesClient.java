@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import io.jangada.kubernetes.MembershipState;
 import io.jangada.kubernetes.StatefulSetApi;
 import io.jangada.kubernetes.StatefulSetConfig;
+import io.jangada.server.config.TextFile;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
@@ -188,7 +189,9 @@ final class KubernetesClient implements StatefulSetApi {
                             + " in a pod");
         }
         URI uri = new URI("https", null, host, Integer.parseInt(port), path, null, null);
-        String token = Files.readString(set.credentials().resolve("token")).strip();
+        String token =
+                TextFile.read(set.credentials().resolve("token"), TextFile.SECRET_BYTES_MAX)
+                        .strip();
         HttpsURLConnection connection =
                 (HttpsURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
         connection.setSSLSocketFactory(sockets());

@@ -493,13 +493,11 @@ final class SnapshotCommandTest {
 
     @Test
     void restoreTakesTheOtherFlagsOfEtcdutlAndEtcdctl() throws Exception {
-        Path wal = folder.resolve("wal");
         CommandResult result =
                 restore(
                         backup,
                         "a",
                         1,
-                        "--wal-dir=" + wal,
                         "--initial-memory-map-size=1073741824",
                         "--skip-hash-check=true",
                         "--mark-compacted=false",
@@ -510,18 +508,21 @@ final class SnapshotCommandTest {
                         "--cacert=ca.crt",
                         "--insecure-transport=false",
                         "--debug");
-        assertThat(result.err()).contains("--wal-dir has no effect").hasLineCount(1);
+        assertThat(result.err()).isEmpty();
         assertThat(result.exit()).isZero();
-        assertThat(wal).doesNotExist();
         assertThat(
                         CommandResult.run("snapshot", "status", backup + "", "--cert=c", "--key=k")
                                 .exit())
                 .isZero();
+    }
 
-        Files.createFile(
-                Files.createDirectory(wal).resolve("0000000000000000-0000000000000000.wal"));
-        assertThat(restore(backup, "b", 1, "--wal-dir=" + wal).err())
-                .contains("holds the data of another server, etcd");
+    @Test
+    void restoreRefusesALocationThatItWouldNotUse() throws Exception {
+        assertThat(restore(backup, "b", 1, "--wal-dir=" + folder.resolve("wal")).err())
+                .contains("--wal-dir is not supported");
+        assertThat(restore(backup, "b", 1, "--data-dir=").err()).contains("--data-dir is empty");
+        assertThat(restore(backup, "b", 1, "--data-dir=" + folder + "/$NAME").err())
+                .contains("which is taken literally");
         assertThat(folder.resolve("b")).doesNotExist();
     }
 

@@ -123,10 +123,7 @@ final class ConfigurationPageTest {
             text.append(row(list(names), markdown(group.reason())));
         }
         text.append(row(list(KnownFlags.OBSOLETE), "Flags of etcd 0.4, which etcd ignores too."));
-        text.append(
-                row(
-                        "`--experimental-NAME`",
-                        "Ignored, unless `--NAME` is supported: then it means the same."));
+        text.append(row("`--experimental-NAME`", "The same as `--NAME`."));
         return text.toString();
     }
 
@@ -137,9 +134,15 @@ final class ConfigurationPageTest {
                         "The member does not start unless `--initial-cluster` is set too, because"
                                 + " it would form a cluster of its own.")
                 + row(
+                        "`--proxy`, unless it is `off`",
+                        "The member does not start, because it would form a cluster instead.")
+                + row(
+                        "`--wal-dir`",
+                        "The member does not start. The write-ahead log is always in the data"
+                                + " directory.")
+                + row(
                         "any other flag",
-                        "The member does not start, and suggests a similar flag if there is one. An"
-                                + " unknown `ETCD_*` variable only causes a warning.");
+                        "The member does not start, and suggests a similar flag if there is one.");
     }
 
     private static String list(Collection<String> names) {

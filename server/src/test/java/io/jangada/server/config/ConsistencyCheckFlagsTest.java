@@ -32,9 +32,9 @@ final class ConsistencyCheckFlagsTest {
                     --corrupt-check-time=0 | PT0S | PT0S | false
                     --experimental-corrupt-check-time 5m | PT5M | PT0S | false
                     --experimental-initial-corrupt-check | PT1H | PT0S | true
-                    --experimental-initial-corrupt-check false --name=a | PT1H | PT0S | false
+                    --experimental-initial-corrupt-check=false --name=a | PT1H | PT0S | false
                     --feature-gates=InitialCorruptCheck=true,CompactHashCheck=true | PT1H | PT1M | true
-                    --initial-corrupt-check --feature-gates=InitialCorruptCheck=false | PT1H | PT0S | false
+                    --feature-gates=AllAlpha=true,InitialCorruptCheck=false | PT1H | PT1M | false
                     --compact-hash-check-time=5s | PT1H | PT0S | false
                     --experimental-compact-hash-check-enabled --compact-hash-check-time=5s | PT1H | PT5S | false
                     """)
@@ -52,17 +52,13 @@ final class ConsistencyCheckFlagsTest {
     @Test
     void warnsAboutWhatHasNoEffectOrWasAdjusted() throws StartupException {
         CheckPolicy policy =
-                read(
-                        "--feature-gates=LeaseCheckpoint=true,InitialCorruptCheck"
-                                + " --corrupt-check-time=1ms");
+                read("--feature-gates=LeaseCheckpoint=true" + " --corrupt-check-time=1ms");
 
         assertThat(policy.atStart()).isFalse();
         assertThat(policy.interval()).isEqualTo(Duration.ofMillis(100));
         assertThat(warnings)
                 .containsExactly(
                         "--feature-gates: LeaseCheckpoint is accepted and has no effect",
-                        "--feature-gates: \"InitialCorruptCheck\" has no effect; write"
-                                + " InitialCorruptCheck=true or InitialCorruptCheck=false",
                         "--corrupt-check-time 1ms is out of range; using 100ms");
     }
 

@@ -49,7 +49,8 @@ final class ContinuousBackupConfigTest {
         "--backup-spool-bytes=1, backup-spool-bytes"
     })
     void refusesBadSettings(String flag, String cause) {
-        assertThatThrownBy(() -> load(flag))
+        String target = flag.startsWith("--backup-to") ? flag : "--backup-to=/mnt/b";
+        assertThatThrownBy(() -> load(target, flag))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining(cause);
     }

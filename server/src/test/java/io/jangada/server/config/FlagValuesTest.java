@@ -41,7 +41,6 @@ final class FlagValuesTest {
                     case "max-learners" -> config.learnersMax();
                     case "max-concurrent-streams" -> config.streamsMax();
                     case "auth-token-ttl" -> config.tokenTtl();
-                    case "auth-token" -> config.signedTokens();
                     case "bcrypt-cost" -> config.bcryptCost();
                     case "grpc-keepalive-interval" -> config.keepaliveInterval();
                     case "watch-progress-notify-interval" -> config.watchProgressInterval();
@@ -114,9 +113,7 @@ final class FlagValuesTest {
                     snapshot-count | 18446744073709551615 | 9223372036854775807
                     snapshot-count | 010 | 8
                     auth-token-ttl | 3153600000 | PT298261H37M4S
-                    auth-token | simple,ttl=5m | null
                     bcrypt-cost | 0 | 10
-                    bcrypt-cost | 40 | 10
                     grpc-keepalive-interval | 500ms | PT1S
                     auto-compaction-retention | 1ms | Time[period=PT0.1S]
                     auto-compaction-retention | -1h | null
@@ -145,6 +142,8 @@ final class FlagValuesTest {
                     auto-compaction-retention | -1
                     auto-compaction-retention | 0.5
                     initial-cluster | ,
+                    auth-token | simple,ttl=5m
+                    bcrypt-cost | 40
                     peer-cert-allowed-cn | ,
                     client-cert-allowed-hostname | ' '
                     """)
@@ -194,10 +193,8 @@ final class FlagValuesTest {
         Path key = Files.writeString(folder.resolve("key"), "k".repeat(32));
         String jwt = "--auth-token=jwt,sign-method=HS256,pub-key=,priv-key=" + key;
         assertThat(config(jwt + ",ttl=").signedTokens()).isNotNull();
-        assertThat(config(jwt + ",ttl=500ms,tll=1h").warnings())
-                .contains(
-                        "--auth-token: jwt tokens have no option tll",
-                        "--auth-token: ttl=500ms is below the minimum; using 1s");
+        assertThat(config(jwt + ",ttl=500ms").warnings())
+                .contains("--auth-token: ttl=500ms is below the minimum; using 1s");
     }
 
     @Test

@@ -51,12 +51,13 @@ final class MemoryBudgetFlagTest {
     @Test
     void settingsFromAPipeOrADescriptorAreNotRepeatable(@TempDir Path folder)
             throws StartupException, IOException {
-        Flags none = Flags.read(List.of(), Map.of());
         Path file = Files.createFile(folder.resolve("member.yaml"));
-        assertThat(none.isRepeatable(List.of("--config-file=" + file), Map.of())).isTrue();
-        assertThat(none.isRepeatable(List.of("--config-file=/dev/null"), Map.of())).isFalse();
-        assertThat(none.isRepeatable(List.of(), Map.of("ETCD_CONFIG_FILE", "/dev/null"))).isFalse();
+        assertThat(Flags.read(List.of("--config-file=" + file), Map.of()).isRepeatable()).isTrue();
+        assertThat(Flags.read(List.of("--config-file=/dev/null"), Map.of()).isRepeatable())
+                .isFalse();
+        assertThat(Flags.read(List.of(), Map.of("ETCD_CONFIG_FILE", "/dev/null")).isRepeatable())
+                .isFalse();
         List<String> log = List.of("--log-outputs=stderr,/dev/fd/3");
-        assertThat(Flags.read(log, Map.of()).isRepeatable(log, Map.of())).isFalse();
+        assertThat(Flags.read(log, Map.of()).isRepeatable()).isFalse();
     }
 }

@@ -49,8 +49,7 @@ final class TracingConfigTest {
                 "--distributed-tracing-address=http://user:hunter2@collector:4317",
                 "--distributed-tracing-sampling-rate=0.5",
                 "--distributed-tracing-sampling-rate=-1",
-                "--distributed-tracing-sampling-rate=1000001",
-                "--experimental-distributed-tracing-address"
+                "--distributed-tracing-sampling-rate=1000001"
             })
     void malformedValueOnlyTurnsTracingOff(String flag) throws StartupException {
         ServerConfig config = load("--enable-distributed-tracing", flag);

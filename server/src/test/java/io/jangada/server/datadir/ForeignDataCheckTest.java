@@ -139,44 +139,46 @@ final class ForeignDataCheckTest {
     }
 
     @Test
-    void refusesEtcdWalDirBesideNewDataDirectory() throws IOException {
-        Path wal = folder.resolve("elsewhere");
-        createEtcdFile(wal.resolve(WAL));
-        Map<Path, String> before = contents();
+    void refusesANewDefaultDirectoryBesideAMember() throws Exception {
+        Path own = folder.resolve("b.jangada");
+        Path other = folder.resolve("a.jangada");
+        Flags alone = Flags.read(List.of("--name=b"), Map.of());
+        Flags listed = Flags.read(List.of("--name=b", "--initial-cluster=b=http://b:1"), Map.of());
+        ForeignDataCheck.refuseOtherDefault(alone, own, folder);
 
-        assertThatThrownBy(() -> config(data(), "--wal-dir=" + wal))
-                .isInstanceOf(StartupException.class)
-                .hasMessageStartingWith(
-                        "--wal-dir " + wal + " holds the data of another server, etcd (" + WAL);
-        assertThat(contents()).isEqualTo(before);
+        TestHosts.open(config(other)).close();
+        ForeignDataCheck.refuseOtherDefault(listed, own, folder);
+        assertThatThrownBy(() -> ForeignDataCheck.refuseOtherDefault(alone, own, folder))
+                .hasMessageContaining(other + " holds the data of a member");
+        assertThatThrownBy(() -> ForeignDataCheck.refuseOtherDefault(listed, own, other))
+                .hasMessageContaining(other + " holds the data of a member");
+
+        createEtcdFile(folder.resolve("b.etcd/member/snap/db"));
+        assertThatThrownBy(() -> ForeignDataCheck.refuseOtherDefault(listed, own, folder))
+                .hasMessageContaining("b.etcd holds the data of a member");
     }
 
     @Test
     void acceptsUnrelatedFilesAndEmptyWalDir() throws Exception {
-        Path wal = Files.createDirectories(data().resolve("wal"));
+        Files.createDirectories(data().resolve("wal"));
         Files.createDirectories(data().resolve("lost+found"));
         Files.writeString(data().resolve("db"), "not a database of etcd");
         Files.writeString(data().resolve("identity"), "not a journal");
         createEtcdFile(data().resolve("backup.db"));
 
-        assertThat(config(data(), "--wal-dir=" + wal).warnings())
-                .anyMatch(line -> line.startsWith("--wal-dir is accepted and has no effect"))
-                .noneMatch(line -> line.contains("another server"));
+        assertThat(config(data()).warnings()).noneMatch(line -> line.contains("another server"));
     }
 
     @Test
     void memberWithItsOwnDataStartsBesideEtcdFiles() throws Exception {
         TestHosts.open(config(data())).close();
-        Path wal = folder.resolve("elsewhere");
-        createEtcdFile(wal.resolve(WAL));
-        assertThat(config(data(), "--wal-dir=" + wal).warnings())
-                .anyMatch(line -> line.endsWith("serves its own data and ignores those files"));
-
         createEtcdFile(data().resolve("member/snap/db"));
         for (String older : List.of("member/snap/db", "member/snap")) {
             Files.setLastModifiedTime(data().resolve(older), FileTime.fromMillis(0));
         }
-        assertThat(config(data()).warnings()).anyMatch(line -> line.contains("(member/snap)"));
+        assertThat(config(data()).warnings())
+                .anyMatch(line ->
+                        line.contains("(member/snap)") && line.endsWith("ignores those files"));
         TestHosts.open(config(data())).close();
         assertThat(CommandResult.run("verify", data().toString()).out()).endsWith("  sound\n");
     }

@@ -195,7 +195,7 @@ final class SlowRequestLogTest {
         ServerConfig malformed =
                 config(
                         "--warning-apply-duration=soon",
-                        "--experimental-warning-unary-request-duration");
+                        "--experimental-warning-unary-request-duration=true");
         assertThat(malformed.slowRequests().isEnabled()).isFalse();
         assertThat(malformed.warnings())
                 .anyMatch(line -> line.contains("\"soon\" is not a duration"));

@@ -1,0 +1,134 @@
+package io.jangada.server.config;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Reads the server's settings from the environment. Other programs share it, so an unknown variable
+ * is refused only if it may be meant as a setting.
+ */
+public final class Variables {
+    private static final String PREFIX = "ETCD_";
+    private static final List<String> PRODUCTS = List.of("etcd", "jangada");
+
+    /** The variables of etcd's tools, and those that Kubernetes and Docker define for a service. */
+    private static final Pattern FOREIGN =
+            Pattern.compile(
+                    "ETCD([CU]TL|_LOCK|_WATCH)_.*|.*_(SERVICE_(HOST|PORT.*)|PORT(_\\d+_(TCP|UDP|SCTP).*)?)");
+
+    /** A name's first word and the rest, after what an editor or a shell script put before them. */
+    private static final Pattern WORDS =
+            Pattern.compile("(?is)[^a-z0-9]*(?:export\\s+)?(etcd|jangada|[a-z]+)([^0-9].*)");
+
+    /** An unknown {@code ETCD_*} variable with one of these words may protect or locate data. */
+    private static final Set<String> CRITICAL_WORDS =
+            Set.of(
+                    """
+                    allowed audit auth authentication backup ca cacert cafile cert certfile \
+                    certificate certs cipher ciphers cluster conf config cors crl data dir \
+                    directory discovery follow https jwt key keyfile listen mtls password secure \
+                    security ssl storage tls token trusted wal whitelist\
+                    """
+                            .split(" ", -1));
+
+    private Variables() {}
+
+    /** Returns the settings among {@code environment}, with empty ones. */
+    static List<Setting> parse(Map<String, String> environment) {
+        List<Setting> settings = new ArrayList<>();
+        new TreeMap<>(environment)
+                .forEach((variable, value) -> {
+                    String flag = flagOf(variable);
+                    if (flag != null) {
+                        settings.add(new Setting(flag, value, variable));
+                    }
+                });
+        return settings;
+    }
+
+    /** Whether a member would apply or refuse {@code variable}, or warn of it. */
+    public static boolean concernsServer(String variable) {
+        return variable.startsWith(PREFIX) || resembledFlag(variable).isPresent();
+    }
+
+    /**
+     * Refuses each variable that may be a misspelt setting, unless that setting has the same value:
+     * a script may pass a variable of its own to a flag.
+     *
+     * @param applied the settings in effect, by name
+     */
+    static void checkUnknown(
+            Map<String, String> environment, Map<String, Setting> applied, List<String> warnings)
+            throws StartupException {
+        for (Map.Entry<String, String> entry : new TreeMap<>(environment).entrySet()) {
+            String variable = entry.getKey();
+            if (entry.getValue().isEmpty()
+                    || flagOf(variable) != null
+                    || FOREIGN.matcher(variable).matches()) {
+                continue;
+            }
+            String unknown =
+                    "environment variable " + visible(variable) + " is not a known setting";
+            String flag = resembledFlag(variable).orElse(null);
+            if (flag != null && !KnownFlags.isIgnored(flag)) {
+                Setting set = applied.get(flag);
+                if (set == null || !set.hasSameValue(new Setting(flag, entry.getValue(), ""))) {
+                    throw new StartupException(
+                            unknown + "; did you mean " + variableOf(flag) + "? If not, unset it");
+                }
+            } else if (flag == null && hasCriticalWord(variable)) {
+                throw new StartupException(
+                        unknown
+                                + ", and may be meant to protect the member or to locate its data;"
+                                + " correct or unset it");
+            } else if (variable.startsWith(PREFIX)) {
+                warnings.add(unknown);
+            }
+        }
+    }
+
+    private static @Nullable String flagOf(String variable) {
+        if (!variable.startsWith(PREFIX)) {
+            return null;
+        }
+        String name = variable.substring(PREFIX.length()).toLowerCase(Locale.ROOT);
+        String flag = KnownFlags.canonicalName(name.replace('_', '-'));
+        return KnownFlags.isKnown(flag) ? flag : null;
+    }
+
+    private static String variableOf(String flag) {
+        return PREFIX + flag.replace('-', '_').toUpperCase(Locale.ROOT);
+    }
+
+    private static Optional<String> resembledFlag(String variable) {
+        Matcher words = WORDS.matcher(variable);
+        return words.matches() && Spelling.nearest(words.group(1), PRODUCTS).isPresent()
+                ? KnownFlags.nearest(words.group(2))
+                : Optional.empty();
+    }
+
+    private static boolean hasCriticalWord(String variable) {
+        Matcher words = WORDS.matcher(variable.toLowerCase(Locale.ROOT));
+        return words.matches()
+                && words.group(1).equals("etcd")
+                && !words.group(2).matches("[cu]tl.*")
+                && Stream.of(words.group(2).split("[^a-z]+")).anyMatch(CRITICAL_WORDS::contains);
+    }
+
+    /** A terminal shows neither a byte order mark nor a space at the end of a name. */
+    private static String visible(String variable) {
+        return Pattern.compile("[^\\p{Graph}]")
+                .matcher(variable)
+                .replaceAll(found -> "<U+%04X>".formatted(found.group().codePointAt(0)));
+    }
+}
