@@ -21,23 +21,31 @@ public final class Variables {
     private static final String PREFIX = "ETCD_";
     private static final List<String> PRODUCTS = List.of("etcd", "jangada");
 
-    /** The variables of etcd's tools, and those that Kubernetes and Docker define for a service. */
+    /**
+     * The variables of etcd's tools and of the programs that they run, and those that Kubernetes
+     * and Docker define for a service.
+     */
     private static final Pattern FOREIGN =
             Pattern.compile(
                     "ETCD([CU]TL|_LOCK|_WATCH)_.*|.*_(SERVICE_(HOST|PORT.*)|PORT(_\\d+_(TCP|UDP|SCTP).*)?)");
+
+    /** The variables of Jangada's other parts that have a critical word. */
+    private static final Pattern OWN =
+            Pattern.compile(
+                    "JANGADA_(RAFT_.*|S3_SSE(_KMS_KEY_ID)?|MEMBERSHIP_DIR|DEFAULT_DATA_DIR)");
 
     /** A name's first word and the rest, after what an editor or a shell script put before them. */
     private static final Pattern WORDS =
             Pattern.compile("(?is)[^a-z0-9]*(?:export\\s+)?(etcd|jangada|[a-z]+)([^0-9].*)");
 
-    /** An unknown {@code ETCD_*} variable with one of these words may protect or locate data. */
+    /** An unknown variable with one of these words after a product may protect or locate data. */
     private static final Set<String> CRITICAL_WORDS =
             Set.of(
                     """
                     allowed audit auth authentication backup ca cacert cafile cert certfile \
                     certificate certs cipher ciphers cluster conf config cors crl data dir \
                     directory discovery follow https jwt key keyfile listen mtls password secure \
-                    security ssl storage tls token trusted wal whitelist\
+                    security sse ssl storage tls token trusted wal whitelist\
                     """
                             .split(" ", -1));
 
@@ -56,9 +64,11 @@ public final class Variables {
         return settings;
     }
 
-    /** Whether a member would apply or refuse {@code variable}, or warn of it. */
+    /** Whether {@code variable} may be meant for a member. */
     public static boolean concernsServer(String variable) {
-        return variable.startsWith(PREFIX) || resembledFlag(variable).isPresent();
+        return variable.startsWith(PREFIX)
+                || resembledFlag(variable).isPresent()
+                || hasCriticalWord(variable);
     }
 
     /**
@@ -74,7 +84,8 @@ public final class Variables {
             String variable = entry.getKey();
             if (entry.getValue().isEmpty()
                     || flagOf(variable) != null
-                    || FOREIGN.matcher(variable).matches()) {
+                    || FOREIGN.matcher(variable).matches()
+                    || OWN.matcher(variable).matches()) {
                 continue;
             }
             String unknown =
@@ -120,7 +131,7 @@ public final class Variables {
     private static boolean hasCriticalWord(String variable) {
         Matcher words = WORDS.matcher(variable.toLowerCase(Locale.ROOT));
         return words.matches()
-                && words.group(1).equals("etcd")
+                && PRODUCTS.contains(words.group(1))
                 && !words.group(2).matches("[cu]tl.*")
                 && Stream.of(words.group(2).split("[^a-z]+")).anyMatch(CRITICAL_WORDS::contains);
     }

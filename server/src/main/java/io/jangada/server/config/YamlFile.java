@@ -45,11 +45,15 @@ final class YamlFile {
         this.file = file;
     }
 
-    /** Reads the file and returns its top-level entries; an empty file has none. */
+    /** Reads the file and returns its top-level entries; a file of comments has none. */
     Map<String, Node> read() throws StartupException {
         Node root;
         try {
-            root = onlyDocument(TextFile.read(Path.of(file), BYTES_MAX));
+            String text = TextFile.read(Path.of(file), BYTES_MAX);
+            if (text.isBlank()) {
+                throw error("is empty, as if writing it had failed; fill it or remove the flag");
+            }
+            root = onlyDocument(text);
         } catch (IOException | InvalidPathException unreadable) {
             throw new StartupException("--config-file: " + file + " cannot be read", unreadable);
         } catch (YAMLException | NumberFormatException malformed) { // e.g. a bad escape sequence

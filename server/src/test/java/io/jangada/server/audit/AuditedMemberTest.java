@@ -432,10 +432,11 @@ final class AuditedMemberTest {
 
     @Test
     void unusablePathFailsTheStart() {
-        assertThatThrownBy(() -> start("--audit-log-path=" + folder))
+        assertThatThrownBy(() ->
+                        TestMember.start(folder.resolve("data"), "--audit-log-path=" + folder))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining("as the audit log: it is not a regular file");
-        assertThatThrownBy(() -> start("--audit-log-path=-"))
+        assertThatThrownBy(() -> TestMember.start(folder.resolve("data"), "--audit-log-path=-"))
                 .hasMessageContaining("must name a file");
     }
 }

@@ -50,8 +50,10 @@ final class EncryptedBackupTest {
     }
 
     private static TestMember start(String keyFlag) throws Exception {
-        return TestMember.start(
-                shared.resolve("data"), "--backup-to=" + shared.resolve("target"), keyFlag);
+        String target = "--backup-to=" + shared.resolve("target");
+        return keyFlag.endsWith("=")
+                ? TestMember.start(shared.resolve("data"), target)
+                : TestMember.start(shared.resolve("data"), target, keyFlag);
     }
 
     private static void awaitPositive(TestMember member, String metric) {

@@ -67,7 +67,8 @@ final class ConfigFileTest {
                     peer-transport-security: {peer-client-cert-auth: true} | peer-client-cert-auth | true
                     ca: &ca /ca;client-transport-security: {trusted-ca-file: *ca} | trusted-ca-file | /ca
                     discovery-config: {token: , client: {endpoints: [], dial-timeout: 2}} | name | ``
-                    {;  "name": "a",;  "data-dir": "/d";} | data-dir | /d
+                    name: a\t# a comment | name | a
+                    {;\t"name": "a",;\t"data-dir": "/d";} | data-dir | /d
                     grpc-keepalive-interval: 7.2e+12 | grpc-keepalive-interval | 7200000000000ns
                     grpc-keepalive-interval: -1 | grpc-keepalive-interval | -1ns
                     grpc-keepalive-interval: 5s | grpc-keepalive-interval | 5s

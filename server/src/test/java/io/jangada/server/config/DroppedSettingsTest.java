@@ -136,6 +136,8 @@ final class DroppedSettingsTest {
                     '' | ETCD_SECURE =true | ETCD_SECURE<U+0020> is not
                     '' | \ufeffETCD_SECURE=true | <U+FEFF>ETCD_SECURE is not
                     '' | ETCD_CA_FILE=ca | ETCD_CA_FILE is not a known setting
+                    '' | JANGADA_CA_FILE=ca | JANGADA_CA_FILE is not a known setting
+                    '' | JANGADA_SSE=AES256 | JANGADA_SSE is not a known setting
                     '' | ETCD_DATA_PATH=d | ETCD_DATA_PATH is not a known setting
                     '' | ETCD_ROOT_PASSWORD=p | ETCD_ROOT_PASSWORD is not a known setting
                     """)
@@ -202,7 +204,7 @@ final class DroppedSettingsTest {
                 ETCD_CLUSTER_SERVICE_PORT_CLIENT=1;ETCD_SECURE_PORT_2379_TCP_ADDR=h;\
                 JANGADA_BACKUP_PORT=tcp://h:1;ETCD_VERSION=3;ETCD_VER=3;ETCD_UNSUPPORTED_ARCH=a;\
                 ETCDCTL_CACERT=ca;ETCDCTL_KEY=k;ETCD_ENDPOINTS=h:1;ETCD_HOST=h;ETCD_LOCK_REV=1;\
-                ETCD_LOCK_KEY=k;ETCD_WATCH_KEY=k;ETCD1_NAME=a;JANGADA_RAFT_CACERT=ca;\
+                JANGADA_S3_SSE=AES256;ETCD_LOCK_KEY=k;ETCD_WATCH_KEY=k;ETCD1_NAME=a;JANGADA_RAFT_CACERT=ca;\
                 JANGADA_JAVA_OPTS=-Da;JANGADA_MEMBERSHIP_DIR=d;JANGADA_MEMORY_GUARD=off;NAME=a;\
                 ETCD_TRUSTED_CA_FILE=;ETCD_FORCE_NEW_CLUSTER=;ETCD_PROXY=off;ETCD_DATADIR=\
                 """;

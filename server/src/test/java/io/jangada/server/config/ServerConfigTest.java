@@ -161,7 +161,7 @@ final class ServerConfigTest {
         assertThat(usual.readMode()).isEqualTo(ReadMode.READ_INDEX);
         assertThat(Flags.read(List.of(), Map.of("ETCD_CONFIG_FILE", file)).values())
                 .isEqualTo(flags.values());
-        assertThat(Flags.read(List.of("--config-file", file(folder, "")), Map.of()).values())
+        assertThat(Flags.read(List.of("--config-file", file(folder, "# none")), Map.of()).values())
                 .containsOnlyKeys("config-file");
     }
 
@@ -178,6 +178,7 @@ final class ServerConfigTest {
             quoteCharacter = '`',
             value = {
                 "name: [ | is not YAML: ",
+                "`` | is empty",
                 "- name | is not a mapping of NAME: VALUE",
                 "<<: a | needs a mapping or a list of mappings after << in line 1",
                 "&a {<<: *a} | merges a mapping into itself with << in line 1",
