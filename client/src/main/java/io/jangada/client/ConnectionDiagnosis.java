@@ -4,6 +4,8 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.channel.ConnectTimeoutException;
 import io.grpc.netty.shaded.io.netty.channel.unix.Errors;
 import io.jangada.client.internal.Endpoint;
+import io.jangada.tls.RefusedCertificateException;
+import io.jangada.tls.RefusedCertificateException.Reason;
 
 import org.jspecify.annotations.Nullable;
 
@@ -72,26 +74,27 @@ final class ConnectionDiagnosis {
     }
 
     private String serverCertificate() {
-        if (mentions("CertificateExpiredException")) {
-            return "the server's certificate has expired; renew it, or correct this host's clock";
-        }
-        if (mentions("CertificateNotYetValidException")) {
-            return "the server's certificate is not valid yet; check the clocks of both hosts";
-        }
-        if (mentions("No subject alternative", "No name matching")) {
-            return "the server's certificate is not valid for this host name; use a name or"
-                    + " address that the certificate lists, or issue one that lists this name";
-        }
-        if (mentions("Extended key usage")) {
-            return "the server's certificate does not permit server authentication; issue one"
-                    + " with the extended key usage serverAuth";
-        }
-        if (mentions(
-                "unable to find valid certification path", "trust anchors", "signature check")) {
-            return "the server's certificate is signed by an unknown authority; pass the"
-                    + " certificate of the cluster's CA with --cacert";
-        }
-        return "the server's certificate is not valid (" + rootMessage() + "); replace it";
+        Reason reason =
+                causes.getLast() instanceof RefusedCertificateException refused
+                        ? refused.reason()
+                        : Reason.OTHER;
+        return switch (reason) {
+            case EXPIRED ->
+                    "the server's certificate has expired; renew it, or correct this host's clock";
+            case NOT_YET_VALID ->
+                    "the server's certificate is not valid yet; check the clocks of both hosts";
+            case OTHER_HOST ->
+                    "the server's certificate is not valid for this host name; use a name or"
+                        + " address that the certificate lists, or issue one that lists this name";
+            case OTHER_USAGE ->
+                    "the server's certificate does not permit server authentication; issue one"
+                            + " with the extended key usage serverAuth";
+            case UNKNOWN_AUTHORITY ->
+                    "the server's certificate is signed by an unknown authority; pass the"
+                            + " certificate of the cluster's CA with --cacert";
+            case OTHER ->
+                    "the server's certificate is not valid (" + rootMessage() + "); replace it";
+        };
     }
 
     private String handshake() {

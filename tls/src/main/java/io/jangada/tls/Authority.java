@@ -2,7 +2,9 @@ package io.jangada.tls;
 
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.CRLNumber;
 import org.bouncycastle.asn1.x509.CRLReason;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -10,6 +12,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CRLConverter;
@@ -105,10 +108,15 @@ public final class Authority {
     /**
      * Loads a CA from its PEM files.
      *
-     * @throws IOException if a file is unreadable or holds no certificate or key
+     * @throws IOException if a file is unreadable or the key is not the certificate's
      */
     public static Authority read(Path certificate, Path key) throws IOException {
-        return new Authority(new Issued(Pem.certificates(certificate).getFirst(), Pem.key(key)));
+        Issued own = new Issued(Pem.certificates(certificate).getFirst(), Pem.key(key));
+        if (!Identity.keyMatches(own.certificate, own.key)) {
+            throw new IOException(
+                    key + " is not the private key of the certificate in " + certificate);
+        }
+        return new Authority(own);
     }
 
     /**
@@ -117,14 +125,6 @@ public final class Authority {
      */
     public static Issued selfSigned(Subject subject, Instant until) {
         return newCertificate(subject, false, null, Instant.now(), until);
-    }
-
-    /**
-     * @deprecated Use {@link #selfSigned}.
-     */
-    @Deprecated
-    public static Issued alone(Subject subject, Instant until) {
-        return selfSigned(subject, until);
     }
 
     /**
@@ -139,12 +139,26 @@ public final class Authority {
      * Adds certificates to this CA's certificate revocation list (CRL).
      *
      * @param list the CRL file, which is created if it does not exist
-     * @throws IOException if the file cannot be read or written
+     * @throws IOException if the file cannot be read or written, or if another CA has signed it or
+     *     one of the certificates
      */
     public void revoke(Path list, Collection<X509Certificate> certificates) throws IOException {
+        for (X509Certificate certificate : certificates) {
+            try {
+                certificate.verify(own.certificate.getPublicKey());
+            } catch (GeneralSecurityException otherKey) {
+                throw new IOException(
+                        "another CA has signed the certificate of %s, so %s cannot revoke it"
+                                .formatted(certificate.getSubjectX500Principal(), list));
+            }
+        }
         SortedSet<BigInteger> serialNumbers = new TreeSet<>();
         if (Files.exists(list)) {
             for (X509CRL existing : Pem.readCrls(list)) {
+                if (!Revocations.isSignedBy(existing, own.certificate)) {
+                    throw new IOException(
+                            list + " has a list of another CA, which would be lost; move it away");
+                }
                 Set<? extends X509CRLEntry> entries = existing.getRevokedCertificates();
                 if (entries != null) {
                     entries.forEach(entry -> serialNumbers.add(entry.getSerialNumber()));
@@ -160,11 +174,18 @@ public final class Authority {
             Date now = Date.from(Instant.now());
             X509v2CRLBuilder builder =
                     new X509v2CRLBuilder(
-                            new JcaX509CertificateHolder(own.certificate).getSubject(), now);
+                            new JcaX509CertificateHolder(own.certificate).getSubject(),
+                            Date.from(now.toInstant().minus(BACKDATE)));
             builder.setNextUpdate(own.certificate.getNotAfter());
+            builder.addExtension(
+                    Extension.authorityKeyIdentifier, false, keyIdentifier(own.certificate));
+            builder.addExtension(
+                    Extension.cRLNumber,
+                    false,
+                    new CRLNumber(BigInteger.valueOf(now.toInstant().toEpochMilli())));
             serialNumbers.forEach(each -> builder.addCRLEntry(each, now, CRLReason.unspecified));
             return new JcaX509CRLConverter().getCRL(builder.build(signer(own.key)));
-        } catch (GeneralSecurityException | OperatorCreationException e) {
+        } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
             throw new IllegalStateException("cannot sign the certificate revocation list", e);
         }
     }
@@ -226,10 +247,7 @@ public final class Authority {
             Subject subject, boolean isCa, @Nullable Issued issuer, Instant from, Instant until) {
         KeyPair pair = generateKeyPair();
         X509v3CertificateBuilder builder = builder(subject, pair, issuer, from, until);
-        int usage =
-                isCa
-                        ? KeyUsage.keyCertSign | KeyUsage.cRLSign
-                        : KeyUsage.digitalSignature | KeyUsage.keyEncipherment;
+        int usage = isCa ? KeyUsage.keyCertSign | KeyUsage.cRLSign : KeyUsage.digitalSignature;
         try {
             if (!isCa) {
                 addUsageAndHosts(builder, subject);
@@ -240,12 +258,30 @@ public final class Authority {
                     Extension.subjectKeyIdentifier,
                     false,
                     new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
+            builder.addExtension(
+                    Extension.authorityKeyIdentifier,
+                    false,
+                    issuer == null
+                            ? new JcaX509ExtensionUtils()
+                                    .createAuthorityKeyIdentifier(pair.getPublic())
+                            : keyIdentifier(issuer.certificate));
             var signed = builder.build(signer(issuer == null ? pair.getPrivate() : issuer.key));
             return new Issued(
                     new JcaX509CertificateConverter().getCertificate(signed), pair.getPrivate());
         } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
             throw new IllegalStateException("cannot sign the certificate", e);
         }
+    }
+
+    /** Repeats the issuer's own identifier, which another tool may have derived in another way. */
+    private static AuthorityKeyIdentifier keyIdentifier(X509Certificate issuer)
+            throws GeneralSecurityException {
+        SubjectKeyIdentifier declared =
+                SubjectKeyIdentifier.fromExtensions(
+                        new JcaX509CertificateHolder(issuer).getExtensions());
+        return declared == null
+                ? new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(issuer.getPublicKey())
+                : new AuthorityKeyIdentifier(declared.getKeyIdentifier());
     }
 
     private static ContentSigner signer(PrivateKey key) throws OperatorCreationException {

@@ -18,8 +18,6 @@ public record Demands(List<String> commonNames, List<String> hosts, Role role) {
     /** No constraints. */
     public static final Demands NONE = new Demands(List.of(), List.of(), Role.ANY);
 
-    private static final String SERVER_AUTH_OID = "1.3.6.1.5.5.7.3.1";
-
     /**
      * A constraint on the extended key usage. A certificate presented by a client must always allow
      * client authentication as well.
@@ -69,7 +67,7 @@ public record Demands(List<String> commonNames, List<String> hosts, Role role) {
     private static boolean allowsServerAuth(X509Certificate certificate) {
         try {
             List<String> uses = certificate.getExtendedKeyUsage();
-            return uses != null && uses.contains(SERVER_AUTH_OID);
+            return uses != null && uses.contains(Purpose.SERVER.oid);
         } catch (CertificateParsingException unreadable) {
             return false;
         }

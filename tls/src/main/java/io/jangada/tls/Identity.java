@@ -46,16 +46,31 @@ public final class Identity extends X509ExtendedKeyManager {
      *     message names the file
      */
     public static Identity of(Path certificate, Path key) throws IOException {
-        return new Identity(
-                new ReloadingValue<>(List.of(certificate, key), () -> read(certificate, key)));
+        return of(TlsFile.of(certificate), TlsFile.of(key));
     }
 
-    private static KeyMaterial read(Path certificate, Path key) throws IOException {
-        List<X509Certificate> chain = Pem.certificates(certificate);
-        PrivateKey privateKey = Pem.key(key);
+    /** Like {@link #of(Path, Path)}, with errors that also name the setting. */
+    public static Identity of(TlsFile certificate, TlsFile key) throws IOException {
+        return new Identity(
+                new ReloadingValue<>(
+                        List.of(certificate.path(), key.path()), () -> read(certificate, key)));
+    }
+
+    private static KeyMaterial read(TlsFile certificate, TlsFile key) throws IOException {
+        List<X509Certificate> chain = certificate.read(Pem::certificates);
+        String defect = Algorithms.findKeyDefect(chain.getFirst());
+        if (defect != null) {
+            throw certificate.error("cannot be used: the certificate " + defect);
+        }
+        PrivateKey privateKey = key.read(Pem::key);
         if (!keyMatches(chain.getFirst(), privateKey)) {
-            throw new IOException(
-                    key + " is not the private key of the certificate in " + certificate);
+            if (chain.stream().skip(1).anyMatch(each -> keyMatches(each, privateKey))) {
+                throw certificate.error(
+                        "is in the wrong order: the certificate for "
+                                + key.path()
+                                + " must come first, and its CAs after it");
+            }
+            throw key.error("is not the private key of the certificate in " + certificate.path());
         }
         return new KeyMaterial(
                 chain.getFirst().getSerialNumber().toString(16) + "-" + System.nanoTime(),
@@ -64,7 +79,7 @@ public final class Identity extends X509ExtendedKeyManager {
     }
 
     /** Whether the certificate's public key verifies a signature made with {@code key}. */
-    private static boolean keyMatches(X509Certificate certificate, PrivateKey key) {
+    static boolean keyMatches(X509Certificate certificate, PrivateKey key) {
         byte[] text = {1, 2, 3};
         try {
             Signature signature = Signature.getInstance(signatureAlgorithm(key));
@@ -96,6 +111,19 @@ public final class Identity extends X509ExtendedKeyManager {
     /** Returns the certificate and its intermediates, reloaded if the files have changed. */
     public List<X509Certificate> chain() {
         return current().chain;
+    }
+
+    /**
+     * Says why no TLS peer of this module would accept the certificate, whichever CA it trusts, or
+     * returns null.
+     */
+    public @Nullable String findDefect() {
+        try {
+            ChainVerifier.checkLeafAlone(certificate());
+            return null;
+        } catch (RefusedCertificateException refused) {
+            return refused.getMessage();
+        }
     }
 
     private KeyMaterial current() {

@@ -9,6 +9,7 @@ import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
@@ -70,11 +71,19 @@ public final class Names {
                 .anyMatch(name -> {
                     String text = String.valueOf(name.get(1));
                     return switch ((int) name.getFirst()) {
-                        case DNS_NAME -> matches(text, host);
+                        case DNS_NAME ->
+                                !IPAddress.isValid(bareAddress(host)) && matches(text, host);
                         case IP_ADDRESS -> isSameAddress(text, host);
                         default -> false;
                     };
                 });
+    }
+
+    /** Returns whether two certificates have the same subject and the same alternative names. */
+    public static boolean areSame(X509Certificate one, X509Certificate other) {
+        return one.getSubjectX500Principal().equals(other.getSubjectX500Principal())
+                && Set.copyOf(subjectAlternativeNames(one))
+                        .equals(Set.copyOf(subjectAlternativeNames(other)));
     }
 
     private static Collection<List<?>> subjectAlternativeNames(X509Certificate certificate) {
@@ -88,9 +97,9 @@ public final class Names {
 
     private static boolean matches(String pattern, String host) {
         String wanted = withoutDot(host);
-        String named = withoutDot(pattern);
+        String named = pattern.toLowerCase(Locale.ROOT);
         if (!named.startsWith("*.")) {
-            return !named.isEmpty() && named.equals(wanted);
+            return !wanted.isEmpty() && (named.equals(wanted) || named.equalsIgnoreCase(host));
         }
         int dot = wanted.indexOf('.');
         return dot > 0 && wanted.substring(dot).equals(named.substring(1));

@@ -1,24 +1,29 @@
 package io.jangada.tls;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.cert.X509CRLHolder;
 import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509CRLConverter;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
-import org.bouncycastle.openssl.PEMException;
+import org.bouncycastle.openssl.CertificateTrustBlock;
 import org.bouncycastle.openssl.PEMKeyPair;
-import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.X509TrustedCertificateBlock;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.Reader;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
@@ -26,7 +31,6 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.cert.CRL;
 import java.security.cert.CRLException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -37,30 +41,27 @@ import java.util.List;
 
 /**
  * Reads and writes PEM files, accepting the key formats that common tools produce. Every {@link
- * IOException} names the file.
+ * IOException} names the file and the cause. A block that would be lost is an error.
  *
  * <p>Internal to Jangada: public only for its other modules.
  */
 public final class Pem {
-    /** A larger file is rejected without being read. */
-    private static final long BYTES_MAX = 16 << 20;
+    private static final int BYTES_MAX = 16 << 20;
 
     private Pem() {}
 
     /**
-     * Returns all certificates in the file, in order.
+     * Returns all certificates in the file, in order. It may also hold keys and signing requests.
      *
      * @throws IOException if the file is unreadable or malformed, or has no certificate
      */
     public static List<X509Certificate> certificates(Path file) throws IOException {
         List<X509Certificate> certificates = new ArrayList<>();
-        for (Object part : readObjects(file)) {
-            if (part instanceof X509CertificateHolder holder) {
-                try {
-                    certificates.add(new JcaX509CertificateConverter().getCertificate(holder));
-                } catch (CertificateException malformed) {
-                    throw new IOException(file + " has a malformed certificate", malformed);
-                }
+        for (PemBlock block : readBlocks(file)) {
+            if (block.label().endsWith("CERTIFICATE")) {
+                certificates.add(toCertificate(block));
+            } else if (!block.label().matches(".*(KEY|PARAMETERS|REQUEST)")) {
+                throw block.error("would have no effect among certificates; remove or convert it");
             }
         }
         if (certificates.isEmpty()) {
@@ -69,28 +70,62 @@ public final class Pem {
         return List.copyOf(certificates);
     }
 
+    private static X509Certificate toCertificate(PemBlock block) throws IOException {
+        Object decoded = block.decode();
+        if (decoded instanceof X509TrustedCertificateBlock trusted) {
+            CertificateTrustBlock limits = trusted.getTrustBlock();
+            if (limits != null
+                    && !(limits.getUses().isEmpty() && limits.getProhibitions().isEmpty())) {
+                throw block.error(
+                        "has OpenSSL's trust settings, which would have no effect; remove them with"
+                                + " `openssl x509`");
+            }
+            decoded = trusted.getCertificateHolder();
+        }
+        if (!(decoded instanceof X509CertificateHolder holder)) {
+            throw block.error("is not an X.509 certificate");
+        }
+        try {
+            return new JcaX509CertificateConverter().getCertificate(holder);
+        } catch (CertificateException malformed) {
+            throw block.error("is malformed: " + malformed.getMessage());
+        }
+    }
+
     /**
-     * Returns the first unencrypted private key in the file, in PKCS #8, PKCS #1 or SEC 1 format.
+     * Returns the file's private key, in PKCS #8, PKCS #1 or SEC 1 format.
      *
-     * @throws IOException if the file is unreadable or malformed, or has no such key
+     * @throws IOException if the file is unreadable or malformed, or has not exactly one key
      */
     public static PrivateKey key(Path file) throws IOException {
-        for (Object part : readObjects(file)) {
-            PrivateKeyInfo info =
-                    switch (part) {
-                        case PEMKeyPair pair -> pair.getPrivateKeyInfo();
-                        case PrivateKeyInfo bare -> bare;
-                        default -> null;
-                    };
-            if (info != null) {
-                try {
-                    return new JcaPEMKeyConverter().getPrivateKey(info);
-                } catch (IOException malformed) {
-                    throw new IOException(file + " has a key that cannot be used", malformed);
+        PrivateKey found = null;
+        for (PemBlock block : readBlocks(file)) {
+            if (block.label().endsWith("PRIVATE KEY")) {
+                PrivateKey key = toKey(block);
+                if (found != null && !found.equals(key)) {
+                    throw block.error("is a second key; keep only one");
                 }
+                found = key;
             }
         }
-        throw new IOException(file + " has no private key in PEM form without a password");
+        if (found == null) {
+            throw new IOException(file + " has no private key in PEM form without a password");
+        }
+        return found;
+    }
+
+    private static PrivateKey toKey(PemBlock block) throws IOException {
+        PrivateKeyInfo info =
+                switch (block.decode()) {
+                    case PEMKeyPair pair -> pair.getPrivateKeyInfo();
+                    case PrivateKeyInfo bare -> bare;
+                    default -> throw block.error("has a password; decrypt it with `openssl pkey`");
+                };
+        try {
+            return new JcaPEMKeyConverter().getPrivateKey(info);
+        } catch (IOException unknown) {
+            throw block.error("is malformed, or its kind is not supported");
+        }
     }
 
     /**
@@ -99,59 +134,86 @@ public final class Pem {
      * @throws IOException if the file is unreadable or malformed, or has no public key
      */
     public static PublicKey publicKey(Path file) throws IOException {
-        for (Object part : readObjects(file)) {
+        for (PemBlock block : readBlocks(file)) {
+            if (block.label().endsWith("CERTIFICATE")) {
+                return toCertificate(block).getPublicKey();
+            }
             SubjectPublicKeyInfo info =
-                    switch (part) {
+                    switch (block.decode()) {
                         case SubjectPublicKeyInfo bare -> bare;
-                        case X509CertificateHolder holder -> holder.getSubjectPublicKeyInfo();
                         case PEMKeyPair pair -> pair.getPublicKeyInfo();
                         default -> null;
                     };
             if (info != null) {
                 try {
                     return new JcaPEMKeyConverter().getPublicKey(info);
-                } catch (IOException malformed) {
-                    throw new IOException(file + " has a key that cannot be used", malformed);
+                } catch (IOException unknown) {
+                    throw block.error("is malformed, or its kind is not supported");
                 }
             }
         }
         throw new IOException(file + " has no public key in PEM form");
     }
 
-    /** Reads certificate revocation lists: any number in PEM, or one in DER. */
+    /** Reads any number of certificate revocation lists, in PEM or in DER. */
     static List<X509CRL> readCrls(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            List<X509CRL> lists = new ArrayList<>();
-            for (CRL list : CertificateFactory.getInstance("X.509").generateCRLs(in)) {
-                lists.add((X509CRL) list);
+        byte[] content = readBytes(file);
+        List<X509CRL> lists = new ArrayList<>();
+        try {
+            CertificateFactory factory = CertificateFactory.getInstance("X.509");
+            // DER begins with a sequence that is longer than 127 bytes.
+            if (content.length > 1 && content[0] == 0x30 && content[1] < 0) {
+                InputStream rest = new ByteArrayInputStream(content);
+                while (rest.available() > 0) {
+                    lists.add((X509CRL) factory.generateCRL(rest));
+                }
+            } else {
+                for (PemBlock block : PemBlock.split(file, new String(content, ISO_8859_1))) {
+                    if (!(block.decode() instanceof X509CRLHolder list)) {
+                        throw block.error("is not a revocation list, and revokes nothing");
+                    }
+                    lists.add(new JcaX509CRLConverter().getCRL(list));
+                }
             }
-            if (lists.isEmpty()) {
-                throw new IOException(file + " has no certificate revocation list");
-            }
-            return List.copyOf(lists);
         } catch (CRLException | CertificateException malformed) {
-            throw new IOException(file + " has no valid certificate revocation list", malformed);
+            throw new IOException(
+                    file + " has a malformed revocation list: " + malformed.getMessage());
         }
+        if (lists.isEmpty()) {
+            throw new IOException(file + " has no certificate revocation list");
+        }
+        return List.copyOf(lists);
     }
 
-    private static List<Object> readObjects(Path file) throws IOException {
-        if (Files.size(file) > BYTES_MAX) {
+    private static List<PemBlock> readBlocks(Path file) throws IOException {
+        return PemBlock.split(file, new String(readBytes(file), ISO_8859_1));
+    }
+
+    private static byte[] readBytes(Path file) throws IOException {
+        if (Files.isDirectory(file)) {
+            throw new IOException(file + " is a directory; name the PEM file");
+        }
+        byte[] content;
+        try (InputStream in = Files.newInputStream(file)) {
+            content = in.readNBytes(BYTES_MAX + 1);
+        } catch (NoSuchFileException missing) {
+            throw new IOException(file + " does not exist");
+        } catch (IOException failed) {
+            throw new IOException(file + " cannot be read: " + reason(failed));
+        }
+        if (content.length > BYTES_MAX) {
             throw new IOException(file + " is too large for a PEM file: the limit is 16 MiB");
         }
-        List<Object> parts = new ArrayList<>();
-        try (Reader reader = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1);
-                PEMParser parser = new PEMParser(reader)) {
-            for (Object part = parser.readObject(); part != null; part = parser.readObject()) {
-                parts.add(part);
-            }
-        } catch (IOException | IllegalArgumentException failure) {
-            // A clause for PEMException would load it, and verify its jar, when this class links.
-            if (failure instanceof PEMException || failure instanceof IllegalArgumentException) {
-                throw new IOException(file + " is malformed: " + failure.getMessage(), failure);
-            }
-            throw failure;
-        }
-        return parts;
+        return content;
+    }
+
+    /** The message of a {@link FileSystemException} may be no more than the file's name. */
+    private static String reason(IOException failed) {
+        return switch (failed) {
+            case AccessDeniedException denied -> "permission denied";
+            case FileSystemException other when other.getReason() != null -> other.getReason();
+            default -> failed.toString();
+        };
     }
 
     /**
@@ -167,20 +229,31 @@ public final class Pem {
                         part instanceof PrivateKey key ? new JcaPKCS8Generator(key, null) : part);
             }
         }
-        Path folder = file.toAbsolutePath().getParent();
+        try {
+            replace(file, isPrivate, text.toString());
+        } catch (IOException failed) {
+            throw new IOException(file + " cannot be written: " + reason(failed), failed);
+        }
+    }
+
+    private static void replace(Path file, boolean isPrivate, String text) throws IOException {
         Path temporary =
                 Files.createTempFile(
-                        folder,
+                        file.toAbsolutePath().getParent(),
                         ".new",
                         ".pem",
                         PosixFilePermissions.asFileAttribute(
                                 PosixFilePermissions.fromString(
                                         isPrivate ? "rw-------" : "rw-r--r--")));
-        Files.writeString(temporary, text.toString());
-        if (!isPrivate && Files.exists(file)) {
-            copyAccess(Files.readAttributes(file, PosixFileAttributes.class), temporary);
+        try {
+            Files.writeString(temporary, text);
+            if (!isPrivate && Files.exists(file)) {
+                copyAccess(Files.readAttributes(file, PosixFileAttributes.class), temporary);
+            }
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(temporary);
         }
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     private static void copyAccess(PosixFileAttributes previous, Path file) throws IOException {

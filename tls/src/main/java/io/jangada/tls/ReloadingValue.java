@@ -1,5 +1,7 @@
 package io.jangada.tls;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -7,16 +9,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A value that is loaded from files and reloaded when any of them changes. It is thread-safe.
  *
  * <p>Every handshake asks for the value. Checking the files' attributes is cheap, and a change then
  * applies from the next connection on. If a reload fails, the last good value stays in use, because
- * a certificate and its key are replaced one after the other and do not match in between.
+ * a certificate and its key are replaced one after the other and do not match in between. A failed
+ * reload is tried again, since its cause may be an owner or a mode, and is logged once.
  */
 final class ReloadingValue<T> {
     private static final Logger LOG = System.getLogger(ReloadingValue.class.getName());
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Loads the value from the files. */
     @FunctionalInterface
@@ -38,14 +43,23 @@ final class ReloadingValue<T> {
                 return new FileStamp(
                         key == null ? "" : key,
                         now.size(),
-                        now.lastModifiedTime().to(java.util.concurrent.TimeUnit.NANOSECONDS));
+                        now.lastModifiedTime().to(TimeUnit.NANOSECONDS));
             } catch (IOException missing) {
                 return MISSING;
             }
         }
     }
 
-    private record State<T>(List<FileStamp> readStamps, T value) {}
+    /**
+     * @param failure why the files with these stamps could not be loaded; null if they were
+     */
+    private record State<T>(
+            List<FileStamp> stamps, T value, @Nullable String failure, long readNanos) {
+        boolean isCurrent(List<FileStamp> now) {
+            return stamps.equals(now)
+                    && (failure == null || System.nanoTime() - readNanos < RETRY_NANOS);
+        }
+    }
 
     private final List<Path> files;
     private final FileLoader<T> loader;
@@ -55,7 +69,7 @@ final class ReloadingValue<T> {
         this.files = List.copyOf(files);
         this.loader = loader;
         List<FileStamp> stamps = readStamps();
-        this.state = new State<>(stamps, loader.load());
+        this.state = new State<>(stamps, loader.load(), null, 0);
     }
 
     private List<FileStamp> readStamps() {
@@ -63,27 +77,30 @@ final class ReloadingValue<T> {
     }
 
     T get() {
-        List<FileStamp> stamps = readStamps();
-        return stamps.equals(state.readStamps) ? state.value : reload(stamps);
+        State<T> last = state;
+        return last.isCurrent(readStamps()) ? last.value : reload();
     }
 
     /** Synchronized so that concurrent handshakes reload only once. */
-    private synchronized T reload(List<FileStamp> stamps) {
+    private synchronized T reload() {
         State<T> last = state;
-        if (stamps.equals(last.readStamps)) {
+        List<FileStamp> stamps = readStamps();
+        if (last.isCurrent(stamps)) {
             return last.value;
         }
-        T value = last.value;
         try {
-            value = loader.load();
+            state = new State<>(stamps, loader.load(), null, 0);
             LOG.log(Level.INFO, "reloaded the changed TLS files " + files);
-        } catch (IOException unusable) {
-            LOG.log(
-                    Level.WARNING,
-                    "TLS reload failed, still using the previous certificate files: "
-                            + unusable.getMessage());
+        } catch (IOException | RuntimeException unusable) {
+            String failure = String.valueOf(unusable.getMessage());
+            state = new State<>(stamps, last.value, failure, System.nanoTime());
+            if (!failure.equals(last.failure)) {
+                LOG.log(
+                        Level.WARNING,
+                        "TLS reload failed, still using the previous certificate files: "
+                                + failure);
+            }
         }
-        state = new State<>(stamps, value);
-        return value;
+        return state.value;
     }
 }

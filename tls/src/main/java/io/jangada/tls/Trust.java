@@ -1,5 +1,7 @@
 package io.jangada.tls;
 
+import io.jangada.tls.RefusedCertificateException.Reason;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -8,43 +10,49 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
-import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.X509TrustManager;
 
 /**
- * A trust manager that accepts a certificate if a trusted CA signed it, it is currently valid, it
- * is not revoked, and it meets the given {@link Demands}. The JDK validates the chain. The CA and
- * revocation files are reloaded when they change. It is thread-safe.
- *
- * <p>Two rules follow Go instead of the JDK, so that certificates that work with etcd work here:
- * the key usage bits of the leaf are ignored, and a host name may have any syntax.
+ * A trust manager that accepts a certificate if etcd would accept its chain, it is not revoked, and
+ * it meets the given {@link Demands}. It refuses with a {@link RefusedCertificateException}. The CA
+ * and revocation files are reloaded when they change. It is thread-safe.
  */
 public final class Trust extends X509ExtendedTrustManager {
-
-    /** Supplies the JDK's trust manager for the current CA file, for each handshake. */
-    private final Supplier<X509ExtendedTrustManager> delegate;
-
-    private final @Nullable ReloadingValue<List<X509CRL>> revoked;
-    private final Demands demands;
+    private final Supplier<List<X509Certificate>> authorities;
     private final boolean hasAuthorityFile;
+    private final @Nullable Revocations revocations;
+    private final Demands demands;
+    private final CallerRule callerRule;
+
+    /** A further rule for TLS clients, which gets their chains once those are verified. */
+    @FunctionalInterface
+    public interface CallerRule {
+        /** Returns why the caller is refused, or null if it is not. */
+        @Nullable String findViolation(List<X509Certificate> chain);
+    }
 
     private Trust(
-            Supplier<X509ExtendedTrustManager> delegate,
-            @Nullable ReloadingValue<List<X509CRL>> revoked,
+            Supplier<List<X509Certificate>> authorities,
+            boolean hasAuthorityFile,
+            @Nullable Revocations revocations,
             Demands demands,
-            boolean hasAuthorityFile) {
+            CallerRule callerRule) {
+        this.authorities = authorities;
         this.hasAuthorityFile = hasAuthorityFile;
-        this.delegate = delegate;
-        this.revoked = revoked;
+        this.revocations = revocations;
         this.demands = demands;
+        this.callerRule = callerRule;
     }
 
     /**
@@ -56,26 +64,52 @@ public final class Trust extends X509ExtendedTrustManager {
      */
     public static Trust of(@Nullable Path authorities, @Nullable Path revoked, Demands demands)
             throws IOException {
-        ReloadingValue<List<X509CRL>> crls =
-                revoked == null
-                        ? null
-                        : new ReloadingValue<>(List.of(revoked), () -> Pem.readCrls(revoked));
-        if (authorities == null) {
-            X509ExtendedTrustManager standard = jdkTrustManager(null);
-            return new Trust(() -> standard, crls, demands, false);
-        }
-        ReloadingValue<X509ExtendedTrustManager> fromFile =
-                new ReloadingValue<>(
-                        List.of(authorities), () -> jdkTrustManager(Pem.certificates(authorities)));
-        return new Trust(fromFile::get, crls, demands, true);
+        return ofFiles(
+                authorities == null ? null : TlsFile.of(authorities),
+                revoked == null ? null : TlsFile.of(revoked),
+                demands);
     }
 
-    /**
-     * Returns the certificates of the authority file, reloaded if it has changed. The list is empty
-     * if the JDK's default authorities are used.
-     */
-    public List<X509Certificate> authorities() {
-        return hasAuthorityFile ? List.of(getAcceptedIssuers()) : List.of();
+    /** Like {@link #of}, with errors that also name the setting. */
+    public static Trust ofFiles(
+            @Nullable TlsFile authorities, @Nullable TlsFile revoked, Demands demands)
+            throws IOException {
+        Supplier<List<X509Certificate>> trusted =
+                authorities == null ? defaultAuthorities() : reloading(authorities)::get;
+        Revocations revocations = revoked == null ? null : new Revocations(revoked, trusted);
+        return new Trust(trusted, authorities != null, revocations, demands, chain -> null);
+    }
+
+    /** Trusts the CAs of the JDK's default trust store, and those in {@code more} as well. */
+    public static Trust ofDefaultAnd(List<X509Certificate> more) throws IOException {
+        List<X509Certificate> all = new ArrayList<>(more);
+        all.addAll(defaultAuthorities().get());
+        return new Trust(() -> all, false, null, Demands.NONE, chain -> null);
+    }
+
+    private static ReloadingValue<List<X509Certificate>> reloading(TlsFile file)
+            throws IOException {
+        return new ReloadingValue<>(List.of(file.path()), () -> file.read(Pem::certificates));
+    }
+
+    private static Supplier<List<X509Certificate>> defaultAuthorities() throws IOException {
+        try {
+            TrustManagerFactory factory =
+                    TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init((KeyStore) null);
+            List<X509Certificate> all =
+                    List.of(
+                            ((X509TrustManager) factory.getTrustManagers()[0])
+                                    .getAcceptedIssuers());
+            return () -> all;
+        } catch (GeneralSecurityException unusable) {
+            throw new IOException("cannot read the JDK's default trust store", unusable);
+        }
+    }
+
+    /** Returns a trust manager for the same files that also applies {@code rule}. */
+    public Trust withCallerRule(CallerRule rule) {
+        return new Trust(authorities, hasAuthorityFile, revocations, demands, rule);
     }
 
     /**
@@ -87,145 +121,130 @@ public final class Trust extends X509ExtendedTrustManager {
     }
 
     /**
-     * @deprecated Use {@link #insecureTrustAll}.
+     * Returns the certificates of the authority file, reloaded if it has changed. The list is empty
+     * if the JDK's default authorities are used.
      */
-    @Deprecated
-    public static X509ExtendedTrustManager inAnybody() {
-        return insecureTrustAll();
+    public List<X509Certificate> authorities() {
+        return hasAuthorityFile ? authorities.get() : List.of();
     }
 
-    private static X509ExtendedTrustManager jdkTrustManager(
-            @Nullable List<X509Certificate> authorities) throws IOException {
+    /**
+     * Returns whether one of the CAs vouches for the first certificate as a TLS client's, even if
+     * it is revoked or does not meet the demands.
+     */
+    public boolean isIssuedForClient(List<X509Certificate> chain) {
         try {
-            KeyStore store = null;
-            if (authorities != null) {
-                store = KeyStore.getInstance(KeyStore.getDefaultType());
-                store.load(null, null);
-                for (X509Certificate authority : authorities) {
-                    store.setCertificateEntry(Integer.toString(store.size()), authority);
-                }
-            }
-            TrustManagerFactory factory =
-                    TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(store);
-            for (TrustManager manager : factory.getTrustManagers()) {
-                if (manager instanceof X509ExtendedTrustManager found) {
-                    return found;
-                }
-            }
-            throw new IllegalStateException("this JDK provides no X.509 trust manager");
-        } catch (GeneralSecurityException unusable) {
-            throw new IOException("cannot build a trust store from the CA certificates", unusable);
+            ChainVerifier.verify(chain, authorities.get(), Purpose.CLIENT);
+            return true;
+        } catch (RefusedCertificateException refused) {
+            return false;
         }
     }
 
-    private void checkAdditionalRules(X509Certificate[] chain) throws CertificateException {
-        X509Certificate leaf = chain[0];
-        // The JDK skips this for a leaf that is itself in the authority file.
-        leaf.checkValidity();
+    /** Returns whether the certificate's extended key usage, if it has one, allows a TLS server. */
+    public static boolean allowsServer(X509Certificate certificate) {
+        return Purpose.SERVER.isAllowedBy(certificate);
+    }
+
+    /** Without one, {@link #watch} does nothing. */
+    public boolean hasRevocationFile() {
+        return revocations != null;
+    }
+
+    /**
+     * Runs {@code close} once if the other side of {@code session} is revoked: at once, or about a
+     * second after the revocation file has changed. It may run on any thread, and must not block.
+     *
+     * @return ends the watch; the caller must run it when the connection has closed
+     */
+    public Runnable watch(SSLSession session, Runnable close) {
+        return revocations == null ? () -> {} : revocations.watch(session, close);
+    }
+
+    private void check(X509Certificate[] presented, Purpose purpose) throws CertificateException {
+        List<X509Certificate> chain = List.of(presented);
+        if (chain.isEmpty()) {
+            throw new CertificateException("the other side has sent no certificate");
+        }
+        X509Certificate leaf = chain.getFirst();
+        ChainVerifier.verify(chain, authorities.get(), purpose);
+        X509Certificate revoked = revocations == null ? null : revocations.findRevoked(chain);
         if (revoked != null) {
-            for (X509CRL list : revoked.get()) {
-                for (X509Certificate each : chain) {
-                    if (isRevokedBy(list, each)) {
-                        throw new CertificateException(describe(leaf) + " was revoked");
-                    }
-                }
-            }
+            throw new RefusedCertificateException(Reason.OTHER, revoked, "was revoked");
         }
         String violation = demands.findViolation(leaf);
+        if (violation == null && purpose == Purpose.CLIENT) {
+            violation = callerRule.findViolation(chain);
+        }
         if (violation != null) {
-            throw new CertificateException(describe(leaf) + " is refused: " + violation);
+            throw new RefusedCertificateException(Reason.OTHER, leaf, "is refused: " + violation);
         }
     }
 
-    private static boolean isRevokedBy(X509CRL list, X509Certificate certificate) {
-        return list.getIssuerX500Principal().equals(certificate.getIssuerX500Principal())
-                && list.isRevoked(certificate);
-    }
-
-    private static String describe(X509Certificate certificate) {
-        return "the certificate of " + certificate.getSubjectX500Principal();
+    /** As in Go, only an alternative name counts, and it may have underscores. */
+    private static void checkHost(
+            X509Certificate leaf, SSLParameters parameters, @Nullable SSLSession handshake)
+            throws CertificateException {
+        String identification = parameters.getEndpointIdentificationAlgorithm();
+        if (identification == null || identification.isEmpty()) {
+            return;
+        }
+        String host = handshake == null ? null : handshake.getPeerHost();
+        if (host == null || !Names.covers(leaf, host)) {
+            throw new RefusedCertificateException(
+                    Reason.OTHER_HOST, leaf, "has no subject alternative name for " + host);
+        }
     }
 
     @Override
     public void checkClientTrusted(
             X509Certificate[] chain, String algorithm, @Nullable SSLEngine engine)
             throws CertificateException {
-        SSLEngine view = WithoutSignatureList.ifNeeded(chain, engine);
-        delegate.get().checkClientTrusted(WithoutKeyUsage.forLeafOf(chain), algorithm, view);
-        checkAdditionalRules(chain);
-    }
-
-    @Override
-    public void checkServerTrusted(
-            X509Certificate[] chain, String algorithm, @Nullable SSLEngine engine)
-            throws CertificateException {
-        SSLEngine view = WithoutSignatureList.ifNeeded(chain, engine);
-        HostNameCheck.Validation validation =
-                () ->
-                        delegate.get()
-                                .checkServerTrusted(
-                                        WithoutKeyUsage.forLeafOf(chain), algorithm, view);
-        if (engine != null) {
-            HostNameCheck.validate(
-                    chain,
-                    engine.getHandshakeSession(),
-                    engine.getSSLParameters(),
-                    engine::setSSLParameters,
-                    validation);
-        } else {
-            validation.run();
-        }
-        checkAdditionalRules(chain);
+        check(chain, Purpose.CLIENT);
     }
 
     @Override
     public void checkClientTrusted(
             X509Certificate[] chain, String algorithm, @Nullable Socket socket)
             throws CertificateException {
-        delegate.get().checkClientTrusted(WithoutKeyUsage.forLeafOf(chain), algorithm, socket);
-        checkAdditionalRules(chain);
-    }
-
-    @Override
-    public void checkServerTrusted(
-            X509Certificate[] chain, String algorithm, @Nullable Socket socket)
-            throws CertificateException {
-        HostNameCheck.Validation validation =
-                () ->
-                        delegate.get()
-                                .checkServerTrusted(
-                                        WithoutKeyUsage.forLeafOf(chain), algorithm, socket);
-        if (socket instanceof SSLSocket tls) {
-            HostNameCheck.validate(
-                    chain,
-                    tls.getHandshakeSession(),
-                    tls.getSSLParameters(),
-                    tls::setSSLParameters,
-                    validation);
-        } else {
-            validation.run();
-        }
-        checkAdditionalRules(chain);
+        check(chain, Purpose.CLIENT);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String algorithm)
             throws CertificateException {
-        delegate.get().checkClientTrusted(WithoutKeyUsage.forLeafOf(chain), algorithm);
-        checkAdditionalRules(chain);
+        check(chain, Purpose.CLIENT);
+    }
+
+    @Override
+    public void checkServerTrusted(
+            X509Certificate[] chain, String algorithm, @Nullable SSLEngine engine)
+            throws CertificateException {
+        check(chain, Purpose.SERVER);
+        if (engine != null) {
+            checkHost(chain[0], engine.getSSLParameters(), engine.getHandshakeSession());
+        }
+    }
+
+    @Override
+    public void checkServerTrusted(
+            X509Certificate[] chain, String algorithm, @Nullable Socket socket)
+            throws CertificateException {
+        check(chain, Purpose.SERVER);
+        if (socket instanceof SSLSocket tls) {
+            checkHost(chain[0], tls.getSSLParameters(), tls.getHandshakeSession());
+        }
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String algorithm)
             throws CertificateException {
-        delegate.get().checkServerTrusted(WithoutKeyUsage.forLeafOf(chain), algorithm);
-        checkAdditionalRules(chain);
+        check(chain, Purpose.SERVER);
     }
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return delegate.get().getAcceptedIssuers();
+        return authorities.get().toArray(X509Certificate[]::new);
     }
 
     private static final class TrustAllManager extends X509ExtendedTrustManager {

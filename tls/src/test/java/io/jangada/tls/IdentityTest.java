@@ -84,4 +84,31 @@ final class IdentityTest {
         assertThat(identity.getPrivateKey(chosen)).isEqualTo(first.key());
         assertThat(identity.getCertificateChain(chosen)).containsExactly(first.certificate());
     }
+
+    @Test
+    void errorsNameTheSettingOfTheFileAtFault() throws IOException {
+        Authority.selfSigned(SUBJECT, later).write(certificate(), key());
+        Files.delete(key());
+        assertThatThrownBy(() ->
+                        Identity.of(new TlsFile("--c", certificate()), new TlsFile("--k", key())))
+                .hasMessage("--k: " + key() + " does not exist");
+    }
+
+    @Test
+    void refusesAChainInTheWrongOrder() throws IOException {
+        Authority authority = Authority.create("ours", later);
+        Authority.Issued issued = authority.issue(SUBJECT, Instant.now(), later);
+        issued.write(certificate(), key());
+        Pem.write(
+                certificate(), false, List.of(authority.own().certificate(), issued.certificate()));
+        assertThatThrownBy(() -> Identity.of(certificate(), key()))
+                .hasMessageStartingWith(certificate() + " is in the wrong order");
+    }
+
+    @Test
+    void refusesAKeyThatNoPeerWouldAccept() throws IOException {
+        new TestCertificate("db").key("Ed448", 448).selfSigned().write(certificate(), key());
+        assertThatThrownBy(() -> Identity.of(certificate(), key()))
+                .hasMessageContainingAll(certificate().toString(), "is not RSA, P-256");
+    }
 }

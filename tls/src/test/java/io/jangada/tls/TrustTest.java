@@ -132,6 +132,25 @@ final class TrustTest {
     }
 
     @Test
+    void acceptsTheFilesThatRelease070Generated() throws Exception {
+        Path old =
+                Path.of(Objects.requireNonNull(getClass().getResource("generated-0.7.0")).toURI());
+        Trust trust = Trust.of(old.resolve("ca.crt"), old.resolve("revoked.crl"), Demands.NONE);
+        Identity member = Identity.of(old.resolve("127.0.0.1.crt"), old.resolve("127.0.0.1.key"));
+        Authority.Issued fresh =
+                Authority.read(old.resolve("ca.crt"), old.resolve("ca.key"))
+                        .issue(client("new"), now, later);
+        Identity app = Identity.of(old.resolve("app.crt"), old.resolve("app.key"));
+        for (Identity caller : List.of(member, app, identity(fresh))) {
+            assertThat(InMemoryHandshake.run(caller, trust, member, trust, "localhost").isValid())
+                    .isTrue();
+        }
+        X509Certificate[] lost = {Pem.certificates(old.resolve("lost.crt")).getFirst()};
+        assertThatThrownBy(() -> trust.checkClientTrusted(lost, "EC"))
+                .hasMessage("the certificate of CN=lost was revoked");
+    }
+
+    @Test
     void revocationKeepsTheOwnerGroupAndModeOfTheList() throws Exception {
         Path list = folder.resolve("revoked.crl");
         authority.revoke(list, List.of());
@@ -232,7 +251,7 @@ final class TrustTest {
             assertThatThrownBy(() -> InMemoryHandshake.run(null, trust, serverIdentity, null, host))
                     .as(host)
                     .isInstanceOf(CertificateException.class)
-                    .hasMessageContaining("No subject alternative");
+                    .hasMessageContaining("has no subject alternative name for");
         }
     }
 }

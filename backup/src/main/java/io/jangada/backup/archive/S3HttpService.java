@@ -3,6 +3,7 @@ package io.jangada.backup.archive;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.jangada.tls.Pem;
+import io.jangada.tls.Trust;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
@@ -26,10 +27,7 @@ import java.net.URL;
 import java.net.URLDecoder;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
+import javax.net.ssl.TrustManager;
 
 /**
  * Opens the SDK's connections, with the proxy and the CA file that the environment names. The JVM's
@@ -144,25 +141,13 @@ public final class S3HttpService implements SdkHttpService, SdkHttpClient.Builde
     /** Trusts the runtime's CAs and those in {@code caFile}, and presents the JVM's key store. */
     private static SSLSocketFactory socketFactory(@Nullable String caFile) {
         try {
-            var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init((KeyStore) null);
-            if (caFile != null) {
-                List<X509Certificate> all = new ArrayList<>(Pem.certificates(Path.of(caFile)));
-                all.addAll(
-                        List.of(
-                                ((X509TrustManager) trust.getTrustManagers()[0])
-                                        .getAcceptedIssuers()));
-                KeyStore store = KeyStore.getInstance("PKCS12");
-                store.load(null, null);
-                for (X509Certificate authority : all) {
-                    store.setCertificateEntry("ca" + store.size(), authority);
-                }
-                trust.init(store);
-            }
+            Trust trust =
+                    Trust.ofDefaultAnd(
+                            caFile == null ? List.of() : Pem.certificates(Path.of(caFile)));
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
                     SystemPropertyTlsKeyManagersProvider.create().keyManagers(),
-                    trust.getTrustManagers(),
+                    new TrustManager[] {trust},
                     null);
             return context.getSocketFactory();
         } catch (IOException unreadable) {

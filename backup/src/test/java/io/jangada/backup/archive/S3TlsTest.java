@@ -159,7 +159,7 @@ final class S3TlsTest {
     void refusesAnUnknownAuthority() {
         assertThatIOException()
                 .isThrownBy(this::delete)
-                .withMessageContainingAll("certification path", "AWS_CA_BUNDLE");
+                .withMessageContainingAll("not signed by a trusted CA", "AWS_CA_BUNDLE");
     }
 
     @Test

@@ -89,7 +89,7 @@ public record ClientTlsConfig(
                         ? "does not exist; check the path"
                         : Files.isDirectory(file)
                                 ? "is a directory; name the PEM file"
-                                : "cannot be read; check its permissions";
+                                : "cannot be read: permission denied";
         throw new IllegalArgumentException("the " + description + " " + file + " " + problem);
     }
 

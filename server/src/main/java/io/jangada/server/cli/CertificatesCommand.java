@@ -80,10 +80,10 @@ public final class CertificatesCommand implements Callable<Integer> {
             throw new StartupException(
                     "--days must be between 1 and " + 100 * DEFAULT_DAYS + ", was " + days);
         }
-        Instant expiry = Instant.now().plus(Duration.ofDays(days));
         try {
             Files.createDirectories(directory);
             Authority authority = loadOrCreateAuthority();
+            Instant expiry = expiry(authority);
             for (String hosts : members) {
                 List<String> all = List.of(hosts.split(",", -1));
                 issue(authority, new Authority.Subject(all.getFirst(), all, true), expiry);
@@ -103,7 +103,9 @@ public final class CertificatesCommand implements Callable<Integer> {
     private Authority loadOrCreateAuthority() throws IOException {
         Path certificate = directory.resolve("ca.crt");
         Path key = directory.resolve("ca.key");
-        if (Files.exists(certificate) || Files.exists(key)) {
+        if (Files.exists(certificate)
+                || Files.exists(key)
+                || (members.isEmpty() && clients.isEmpty() && !revoked.isEmpty())) {
             return Authority.read(certificate, key);
         }
         // The CA has to outlive the certificates that it signs.
@@ -112,6 +114,22 @@ public final class CertificatesCommand implements Callable<Integer> {
         created.own().write(certificate, key);
         System.out.println("created a certificate authority: " + certificate + ", " + key);
         return created;
+    }
+
+    /** A certificate is refused once its CA has expired, so it must not promise more. */
+    private Instant expiry(Authority authority) throws IOException {
+        Instant wanted = Instant.now().plus(Duration.ofDays(days));
+        Instant limit = authority.own().certificate().getNotAfter().toInstant();
+        if (!wanted.isAfter(limit) || (members.isEmpty() && clients.isEmpty())) {
+            return wanted;
+        }
+        if (limit.isBefore(Instant.now())) {
+            throw new IOException(
+                    "%s expired at %s; create a new CA in another directory"
+                            .formatted(directory.resolve("ca.crt"), limit));
+        }
+        System.out.println("the new certificates expire with their CA, at " + limit);
+        return limit;
     }
 
     private void issue(Authority authority, Authority.Subject subject, Instant expiry)

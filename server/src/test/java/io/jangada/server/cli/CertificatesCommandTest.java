@@ -7,6 +7,7 @@ import io.jangada.client.Client;
 import io.jangada.server.Main;
 import io.jangada.server.peer.PeerPortTest;
 import io.jangada.server.support.TestMember;
+import io.jangada.tls.Pem;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,5 +80,13 @@ final class CertificatesCommandTest {
             assertRejects(member, "app");
             assertAdmits(member, "root");
         }
+    }
+
+    @Test
+    void certificatesDoNotOutlastTheirAuthority() throws Exception {
+        assertThat(run("--client=first")).isZero();
+        assertThat(run("--client=second", "--days=36500")).isZero();
+        assertThat(Pem.certificates(folder.resolve("second.crt")).getFirst().getNotAfter())
+                .isEqualTo(Pem.certificates(folder.resolve("ca.crt")).getFirst().getNotAfter());
     }
 }

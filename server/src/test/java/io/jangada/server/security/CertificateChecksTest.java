@@ -186,7 +186,7 @@ final class CertificateChecksTest {
         X509Certificate[] chain = {issue("pinned", Defect.EXPIRED)};
         Trust trust = Trust.of(file("pinned.crt"), null, Demands.NONE);
         assertThatThrownBy(() -> trust.checkClientTrusted(chain, "EC"))
-                .hasMessageContaining("NotAfter");
+                .hasMessageContaining("expired at");
     }
 
     @Test

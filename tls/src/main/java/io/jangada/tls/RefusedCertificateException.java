@@ -1,0 +1,31 @@
+package io.jangada.tls;
+
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+
+/** Why a {@link Trust} refuses the other side. The message names the certificate at fault. */
+public final class RefusedCertificateException extends CertificateException {
+    private static final long serialVersionUID = 1;
+
+    /** The common defects of the other side's own certificate. */
+    public enum Reason {
+        UNKNOWN_AUTHORITY,
+        EXPIRED,
+        NOT_YET_VALID,
+        OTHER_HOST,
+        OTHER_USAGE,
+        /** Any other defect, and every defect of a CA. */
+        OTHER
+    }
+
+    private final Reason reason;
+
+    RefusedCertificateException(Reason reason, X509Certificate certificate, String defect) {
+        super("the certificate of " + certificate.getSubjectX500Principal() + " " + defect);
+        this.reason = reason;
+    }
+
+    public Reason reason() {
+        return reason;
+    }
+}
