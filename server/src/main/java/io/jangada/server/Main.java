@@ -2,7 +2,6 @@ package io.jangada.server;
 
 import io.jangada.api.internal.ToolMemoryGuard;
 import io.jangada.frontend.memory.MemoryBudget;
-import io.jangada.frontend.tls.Sha1Signatures;
 import io.jangada.server.cli.BackupCommand;
 import io.jangada.server.cli.CertificatesCommand;
 import io.jangada.server.cli.DemoCommand;
@@ -82,10 +81,6 @@ public final class Main {
         long arenas =
                 Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_ARENA, 1, 2 * cores);
         ARENAS.forEach(name -> System.getProperties().putIfAbsent(name, Long.toString(arenas)));
-        // Renegotiation would let a client trigger expensive handshakes at little cost to itself.
-        System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
-        // As on BoringSSL, only the size of a handshake message limits a bundle of certificates.
-        System.getProperties().putIfAbsent("jdk.tls.maxCertificateChainLength", "1000");
         // The pooled allocator has less code to compile than the adaptive one, and obeys the above.
         System.getProperties().putIfAbsent("io.netty.allocator.type", "pooled");
         // Netty's own flight recorder events would load much of the flight recorder at each start.
@@ -97,7 +92,6 @@ public final class Main {
      * start-up time.
      */
     private static int serve(List<String> flags) throws InterruptedException {
-        Sha1Signatures.allow();
         ServerOutput output = new ServerOutput(flags);
         AtomicReference<MemoryBudget> budget = new AtomicReference<>(MemoryBudget.ofJvm());
         try {

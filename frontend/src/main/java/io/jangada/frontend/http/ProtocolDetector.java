@@ -76,16 +76,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         boolean startsTls = in.getByte(in.readerIndex()) == TLS_HANDSHAKE_RECORD;
         if (tls != null && (startsTls || !plaintext)) {
-            SslHandler handler = tls.newHandler(context.channel(), in);
-            if (handler == null) {
-                return;
-            }
+            SslHandler handler = tls.newHandler(context.alloc());
             if (!connection.meter.tryAddTls(handler.engine())) {
                 ReferenceCountUtil.release(handler.engine());
                 return;
-            }
-            if (connection.compact) {
-                SessionTickets.withhold(handler.engine());
             }
             handler.setHandshakeTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             connection.tls = handler;
@@ -99,6 +93,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             replaceWith(
                     context,
                     List.of(handler, new ProtocolDetector(connection, settings, true, null)));
+            if (connection.compact) {
+                // The handler has now read the input, which is usually the whole hello.
+                SessionTickets.withhold(handler.engine());
+            }
         } else if (in.readableBytes() >= Integer.BYTES) {
             if (in.getInt(in.readerIndex()) == HTTP2_PREFACE) {
                 onHttp2Preface(context, in.readableBytes());

@@ -1,5 +1,6 @@
 package io.jangada.frontend.log;
 
+import io.jangada.tls.RefusedCertificateException;
 import io.jangada.transport.internal.text.ExceptionMessages;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.NotSslRecordException;
@@ -26,11 +27,18 @@ public final class TlsHandshakeLog {
             String reason =
                     failure instanceof NotSslRecordException
                             ? "it does not use TLS"
-                            : UserText.quote(ExceptionMessages.describe(failure));
+                            : UserText.quote(describe(failure));
             LOG.log(
                     System.Logger.Level.WARNING,
                     "rejected a %s connection from %s in the TLS handshake: %s"
                             .formatted(port, connection.remoteAddress(), reason));
         }
+    }
+
+    /** The reason for a refused certificate needs all the room that a quote has. */
+    private static String describe(SSLException failure) {
+        return failure.getCause() instanceof RefusedCertificateException refused
+                ? String.valueOf(refused.getMessage())
+                : ExceptionMessages.describe(failure);
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.frontend.tls;
 
 import io.jangada.tls.Tls;
+import io.jangada.tls.Trust;
 import io.jangada.transport.internal.text.ExceptionMessages;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSsl;
@@ -14,8 +15,6 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.netty.internal.tcnative.SSL;
 
-import org.jspecify.annotations.Nullable;
-
 import java.lang.ref.Cleaner;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
@@ -26,9 +25,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /**
- * A context of BoringSSL for one version of the certificate files: it keeps the parsed key, and the
- * names of the CAs that it sends to clients. The first instance loads the native library. Guarded
- * by its {@link TlsProviderSelector}.
+ * A context of BoringSSL for a port that asks for no certificate, and for one version of the port's
+ * own: it keeps the parsed key. The first instance loads the native library. Guarded by its {@link
+ * TlsProviderSelector}.
  */
 final class BoringSsl implements AutoCloseable {
     private static final Cleaner CLEANER = Cleaner.create();
@@ -53,14 +52,12 @@ final class BoringSsl implements AutoCloseable {
      * Creates a context.
      *
      * @param suites the cipher suites that the JDK would serve
-     * @param certificates the member's own chain, followed by the CAs that it trusts
+     * @param own the port's certificate
      * @throws SSLException if BoringSSL cannot serve this configuration; the message says why
      */
-    static BoringSsl open(
-            TlsRole role, Tls tls, List<String> suites, List<X509Certificate> certificates)
+    static BoringSsl open(TlsRole role, Tls tls, List<String> suites, X509Certificate own)
             throws SSLException {
-        // The other side's certificate is likely to be of the same kind as these.
-        checkCertificates(certificates);
+        checkCertificate(own);
         if (!OpenSsl.isAvailable()) {
             throw new SSLException(
                     "its library cannot be loaded: "
@@ -72,10 +69,8 @@ final class BoringSsl implements AutoCloseable {
                                 new OpenSslCachingX509KeyManagerFactory(
                                         new KeyManagerFactoryWrapper(tls.identity())))
                         .sslProvider(SslProvider.OPENSSL_REFCNT)
-                        .trustManager(new AlertingTrustManager(tls))
-                        .option(
-                                OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES,
-                                ClientHello.MESSAGE_BYTES_MAX)
+                        // No certificate is verified, and Netty would load the JDK's CAs.
+                        .trustManager(Trust.insecureTrustAll())
                         // A handshake is charged by the bytes received, so none may be compressed.
                         .option(
                                 OpenSslContextOption.CERTIFICATE_COMPRESSION_ALGORITHMS,
@@ -103,26 +98,20 @@ final class BoringSsl implements AutoCloseable {
         builder.ciphers(enabled);
     }
 
-    /** Throws if BoringSSL would refuse these certificates, a leaf and CAs, from the other side. */
-    private static void checkCertificates(List<X509Certificate> certificates) throws SSLException {
-        boolean[] usage = certificates.getFirst().getKeyUsage();
+    private static void checkCertificate(X509Certificate own) throws SSLException {
+        boolean[] usage = own.getKeyUsage();
         if (usage != null && !usage[DIGITAL_SIGNATURE]) {
             throw new SSLException(
                     "the certificate of "
-                            + certificates.getFirst().getSubjectX500Principal()
+                            + own.getSubjectX500Principal()
                             + " lacks the key usage digitalSignature");
         }
-        for (X509Certificate certificate : certificates) {
-            if (!hasSupportedKey(certificate)) {
-                throw new SSLException(
-                        "the key of "
-                                + certificate.getSubjectX500Principal()
-                                + " is not RSA, P-256 or P-384");
-            }
+        if (!hasSupportedKey(own)) {
+            throw new SSLException(
+                    "the key of " + own.getSubjectX500Principal() + " is not RSA, P-256 or P-384");
         }
     }
 
-    /** BoringSSL verifies other signatures only on request, for which Netty has no option. */
     private static boolean hasSupportedKey(X509Certificate certificate) {
         if (certificate.getPublicKey() instanceof ECPublicKey key) {
             int bits = key.getParams().getCurve().getField().getFieldSize();
@@ -136,10 +125,10 @@ final class BoringSsl implements AutoCloseable {
      * newHandler}, a partial record would wait in native memory, where it is neither charged nor
      * timed.
      */
-    SSLEngine newEngine(ByteBufAllocator allocator, @Nullable String host, int port) {
-        var engine = (ReferenceCountedOpenSslEngine) context.newEngine(allocator, host, port);
+    SSLEngine newEngine(ByteBufAllocator allocator) {
+        var engine = (ReferenceCountedOpenSslEngine) context.newEngine(allocator);
 
-        // A resumed session skips validation, and Netty cannot shorten a TLS 1.3 ticket's two days.
+        // A resumed session hides a renewal, and Netty cannot shorten a TLS 1.3 ticket's two days.
         SSL.setOptions(engine.sslPointer(), SSL.SSL_OP_NO_TICKET);
         return engine;
     }

@@ -5,13 +5,11 @@ import io.jangada.tls.Tls;
 import io.jangada.transport.PeerTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
-
-import org.jspecify.annotations.Nullable;
+import io.netty.util.concurrent.ImmediateExecutor;
 
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +18,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
 
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Creates the TLS handlers of one port, or of the connections to peers. The caller must add each
@@ -32,9 +30,11 @@ public final class SslHandlerFactory {
             Collections.synchronizedMap(new WeakHashMap<>());
 
     private final TlsProviderSelector selector;
+    private final X509ExtendedTrustManager trust;
 
     private SslHandlerFactory(TlsRole role, Tls tls) {
         this.selector = new TlsProviderSelector(role, tls);
+        this.trust = tls.trust();
     }
 
     public static SslHandlerFactory forClientPort(Tls tls) {
@@ -55,41 +55,20 @@ public final class SslHandlerFactory {
         return new Tls((Identity) keys, tls.trust(), tls.mutual(), tls.protocols(), tls.suites());
     }
 
-    /**
-     * Returns the handler for an accepted connection, or null until the client's hello is whole.
-     * The first provider that accepts the hello serves the connection.
-     *
-     * @param input all that the client has sent; the handler must get what this call leaves of it
-     */
-    public @Nullable SslHandler newHandler(Channel accepted, ByteBuf input) {
-        int helloBytes = ClientHello.length(input);
-        if (helloBytes == ClientHello.INCOMPLETE) {
-            return null;
-        }
-        ByteBufAllocator allocator = accepted.alloc();
-        SSLEngine first = selector.newEngine(allocator, null, -1);
-        if (helloBytes == ClientHello.INVALID) {
-            return new SslHandler(first);
-        }
-        SslHandler started =
-                StartedSslHandler.tryStart(
-                        first, input.nioBuffer(input.readerIndex(), helloBytes), allocator);
-        if (started == null) {
-            return new SslHandler(selector.newSecondEngine(allocator));
-        }
-        input.skipBytes(helloBytes);
-        return started;
+    /** Returns the handler for an accepted connection. */
+    public SslHandler newHandler(ByteBufAllocator allocator) {
+        return new GuardedSslHandler(
+                selector.newEngine(allocator, null, -1), trust, ImmediateExecutor.INSTANCE);
     }
 
-    /** Returns a handler that waits for the client's hello, and is then replaced by TLS. */
+    /**
+     * Returns a handler that is replaced by TLS at the first byte, so that silence costs no engine.
+     */
     public ChannelHandler newAcceptor() {
         return new ByteToMessageDecoder() {
             @Override
             protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-                SslHandler handler = newHandler(context.channel(), in);
-                if (handler != null) {
-                    context.pipeline().replace(this, null, handler);
-                }
+                context.pipeline().replace(this, null, newHandler(context.alloc()));
             }
         };
     }
@@ -101,6 +80,6 @@ public final class SslHandlerFactory {
      */
     public SslHandler newHandler(
             ByteBufAllocator allocator, String host, int port, Executor tasks) {
-        return new SslHandler(selector.newEngine(allocator, host, port), tasks);
+        return new GuardedSslHandler(selector.newEngine(allocator, host, port), trust, tasks);
     }
 }

@@ -155,11 +155,14 @@ final class HttpServerTest {
     }
 
     @Test
-    void chargesAPartialHelloBeforeItChoosesAnEngine(@TempDir Path folder) throws Exception {
+    void chargesTheEngineForAPartialHello(@TempDir Path folder) throws Exception {
         EmbeddedChannel client = connect(tls(folder, true));
         send(client, TLS_RECORD);
         assertThat(account.usedBytes(MemoryKind.CONNECTIONS))
-                .isEqualTo(ConnectionMeter.SOCKET_BYTES + (long) TLS_RECORD.length());
+                .isGreaterThan(
+                        ConnectionMeter.SOCKET_BYTES
+                                + ConnectionMeter.JDK_TLS_BYTES
+                                + ConnectionMeter.HANDSHAKE_BYTES);
     }
 
     @ParameterizedTest

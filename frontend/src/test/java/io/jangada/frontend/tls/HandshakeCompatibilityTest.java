@@ -16,10 +16,8 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ImmediateExecutor;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,10 +27,7 @@ import java.util.List;
 
 import javax.net.ssl.SSLParameters;
 
-/**
- * By default, a handshake that either provider accepts succeeds at the first attempt. The metrics
- * port is a client port.
- */
+/** The certificates that etcd accepts work on every port. The metrics port is a client port. */
 @Tag("long")
 final class HandshakeCompatibilityTest {
     private static final List<TlsRole> PORTS = List.of(TlsRole.CLIENT_PORT, TlsRole.PEER_PORT);
@@ -46,15 +41,11 @@ final class HandshakeCompatibilityTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.MATCH_ANY,
-            names = {"P\\d+", "RSA.*", "ED\\d+", "ED25519_ISSUER", "NO_SIG.*", "SIGNED_WITH.*"})
+            names = {"P\\d+", "RSA(?!_PSS).*", "ED25519(_ISSUER)?", "NO_SIG.*"})
     void portsAcceptTheCertificate(Kind kind) throws Exception {
-        Authority.Issued caller = files.issue("caller", kind);
-        SslContextBuilder client = client(SslProvider.JDK);
-        if (kind == Kind.RSA_PSS) {
-            client.keyManager(caller.key(), caller.certificate()); // No member can have this key.
-        } else {
-            client.keyManager(files.tls("caller").identity());
-        }
+        files.issue("caller", kind);
+        SslContextBuilder client =
+                client(SslProvider.JDK).keyManager(files.tls("caller").identity());
         for (TlsRole role : PORTS) {
             SslHandlerFactory port = port(role, true);
             for (String version : Tls.PROTOCOLS) {
@@ -66,14 +57,7 @@ final class HandshakeCompatibilityTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.MATCH_ANY,
-            names = {
-                "P\\d+",
-                "RSA(?!_PSS).*",
-                "ED\\d+",
-                "ED25519_ISSUER",
-                "NO_SIG.*",
-                "SIGNED_WITH.*"
-            })
+            names = {"P\\d+", "RSA(?!_PSS).*", "ED25519(_ISSUER)?", "NO_SIG.*"})
     void portPresentsAndDialerAcceptsTheCertificate(Kind kind) throws Exception {
         files.issue("server", kind);
         for (String version : Tls.PROTOCOLS) {
@@ -86,67 +70,32 @@ final class HandshakeCompatibilityTest {
         }
     }
 
-    @Test
-    void dialerChecksTheHostOfACertificateSignedWithSha224() throws Exception {
-        files.issue("server", Kind.SIGNED_WITH_SHA224);
-        files.host = "other.example";
-        try (TlsPair pair = new TlsPair(dial(), port(TlsRole.PEER_PORT, true))) {
-            assertThat(pair.client.errors.getFirst())
-                    .hasMessageContaining("No subject alternative");
-        }
-    }
-
-    /** An empty column leaves the client's default. */
     @ParameterizedTest
-    @CsvSource({
-        "P256, TLSv1.3, x448, '', ''",
-        "RSA, TLSv1.2, x448, '', ''",
-        "P256, TLSv1.2, secp256r1, ecdsa_sha224, ''",
-        "RSA, TLSv1.2, x25519, rsa_sha224, ''",
-        "P256, TLSv1.2, secp256r1, '', TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384",
-        "RSA, TLSv1.2, x25519, '', TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA384"
-    })
-    void portsAcceptAHelloThatNeedsTheJdk(
-            Kind key, String version, String group, String signature, String suite)
-            throws Exception {
-        files.issue("server", key);
-        files.issue("caller", key);
-        files.suites = suite.isEmpty() ? List.of() : List.of(suite);
+    @EnumSource(names = {"RSA_PSS", "ED448"})
+    void portsRefuseAKeyThatOnlyTheJdkAccepts(Kind kind) throws Exception {
+        Authority.Issued caller = files.issue("caller", kind);
+        SslContextBuilder client =
+                client(SslProvider.JDK).keyManager(caller.key(), caller.certificate());
         for (TlsRole role : PORTS) {
-            for (boolean mutual : List.of(false, true)) {
-                SslHandler client =
-                        offeringHttp2(
-                                client(SslProvider.JDK)
-                                        .keyManager(files.tls("caller").identity())
-                                        .protocols(version)
-                                        .ciphers(suite.isEmpty() ? null : files.suites));
-                SSLParameters parameters = client.engine().getSSLParameters();
-                parameters.setNamedGroups(new String[] {group});
-                if (!signature.isEmpty()) {
-                    parameters.setSignatureSchemes(new String[] {signature});
-                }
-                client.engine().setSSLParameters(parameters);
-                assertServed(client, port(role, mutual), false);
+            try (TlsPair pair = new TlsPair(offeringHttp2(client), port(role, true))) {
+                assertThat(pair.server.errors.getFirst()).hasMessageContaining("is not RSA, P-256");
             }
         }
     }
 
+    /** The key exchange of a hello does not move its connection to the other provider. */
     @ParameterizedTest
-    @CsvSource({"P256, TLSv1.3, X25519MLKEM768", "RSA, TLSv1.3, X25519MLKEM768"})
-    void portsAcceptAHelloThatNeedsBoringSsl(Kind key, String version, String group)
-            throws Exception {
-        files.issue("server", key);
-        for (TlsRole role : PORTS) {
-            for (boolean mutual : List.of(false, true)) {
-                SslHandler client =
-                        client(SslProvider.OPENSSL)
-                                .keyManager(files.tls("caller").identity())
-                                .protocols(version)
-                                .option(OpenSslContextOption.GROUPS, new String[] {group})
-                                .build()
-                                .newHandler(ByteBufAllocator.DEFAULT);
-                assertServed(client, port(role, mutual), true);
-            }
+    @ValueSource(booleans = {false, true})
+    void portHasOneProvider(boolean mutual) throws Exception {
+        SslHandler postQuantum =
+                client(SslProvider.OPENSSL)
+                        .keyManager(files.tls("caller").identity())
+                        .protocols("TLSv1.3")
+                        .option(OpenSslContextOption.GROUPS, new String[] {"X25519MLKEM768"})
+                        .build()
+                        .newHandler(ByteBufAllocator.DEFAULT);
+        try (TlsPair pair = new TlsPair(postQuantum, port(TlsRole.CLIENT_PORT, mutual))) {
+            assertThat(pair.server.isNative()).isEqualTo(!mutual);
         }
     }
 
@@ -156,7 +105,6 @@ final class HandshakeCompatibilityTest {
         SslHandler caller =
                 client(SslProvider.OPENSSL)
                         .keyManager(files.tls("caller").identity())
-                        .option(OpenSslContextOption.GROUPS, new String[] {"X25519MLKEM768"})
                         .protocols("TLSv1.3")
                         .build()
                         .newHandler(ByteBufAllocator.DEFAULT);

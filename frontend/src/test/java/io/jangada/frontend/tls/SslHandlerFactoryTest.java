@@ -36,7 +36,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.Security;
 import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,8 +71,9 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
         Authority.Issued caller = files.issue("caller", kind);
         for (String version : Tls.PROTOCOLS) {
             files.protocols = List.of(version);
-            TlsPair pair = assertServed(connect(dialer(), port()), nativeTls);
-            assertThat(pair.client.isNative()).isEqualTo(nativeTls);
+            assertServed(connect(dialer(), openPort()), nativeTls);
+            TlsPair pair = assertServed(connect(dialer(), port()), false);
+            assertThat(pair.client.isNative()).isFalse();
             assertThat(pair.client.tls().applicationProtocol()).isEqualTo("h2");
             assertThat(pair.server.tls().engine().getSession().getProtocol()).isEqualTo(version);
             assertThat(pair.server.tls().engine().getSession().getPeerCertificates())
@@ -86,12 +86,14 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
 
     @ParameterizedTest
     @CsvSource({
-        "UNKNOWN_CA, valid certification path",
-        "EXPIRED, NotAfter",
-        "NOT_YET_VALID, NotBefore",
+        "UNKNOWN_CA, is not signed by a trusted CA",
+        "EXPIRED, expired at",
+        "NOT_YET_VALID, is not valid before",
         "REVOKED, was revoked",
         "OTHER_COMMON_NAME, is not one of the allowed names",
-        "CODE_SIGNING, Extended key usage"
+        "CODE_SIGNING, extended key usage",
+        "SIGNED_WITH_SHA1, SHA1withECDSA",
+        "SIGNED_WITH_SHA224, SHA224withECDSA"
     })
     void bothEndsRefuseADefectiveCertificateAndSayWhy(Kind defect, String reason) throws Exception {
         for (String version : Tls.PROTOCOLS) {
@@ -107,8 +109,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
             files.issue("server", defect);
             assertRefuses(connect(dialer, port).client, reason);
             files.issue("server", Kind.P256);
-            assertThat(assertServed(connect(dialer, port), nativeTls).client.isNative())
-                    .isEqualTo(nativeTls);
+            assertServed(connect(dialer, port), false);
         }
     }
 
@@ -121,7 +122,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
             assertThat(pair.server.receivedBytes).isZero();
             assertThat(pair.client.errors.getFirst()).hasMessageContaining("certificate_required");
             assertThat(ExceptionMessages.describe(pair.server.tls().handshakeFuture().cause()))
-                    .matches("peer did not return a certificate|.*Empty client certificate chain");
+                    .matches(".*Empty client certificate chain");
         }
     }
 
@@ -139,7 +140,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
         files.host = name;
         SslHandlerFactory dialer = dialer();
         for (int attempt = 0; attempt < 2; attempt++) {
-            assertRefuses(connect(dialer, port()).client, "No subject alternative");
+            assertRefuses(connect(dialer, port()).client, "no subject alternative name");
         }
         files.authority
                 .issue(
@@ -149,14 +150,14 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
                 .write(files.file("server.crt"), files.file("server.key"));
         for (String version : Tls.PROTOCOLS) {
             files.protocols = List.of(version);
-            assertServed(connect(dialer(), port()), nativeTls);
+            assertServed(connect(dialer(), openPort()), nativeTls);
         }
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"P521", "ED25519", "NO_SIGNATURE_USAGE", "ED25519_ISSUER"})
+    @EnumSource(names = {"P521", "ED25519", "NO_SIGNATURE_USAGE"})
     void reloadMovesToTheJdkAndBack(Kind kind) throws Exception {
-        SslHandlerFactory port = port();
+        SslHandlerFactory port = openPort();
         SslHandlerFactory dialer = dialer();
         TlsPair old = assertServed(connect(dialer, port), nativeTls);
         files.issue("server", kind);
@@ -172,7 +173,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
 
     @Test
     void smallWritesOfOneFlushShareARecord() throws Exception {
-        TlsPair pair = assertServed(connect(dialer(), port()), nativeTls);
+        TlsPair pair = assertServed(connect(dialer(), openPort()), nativeTls);
         for (int i = 0; i < 99; i++) {
             var _ = pair.server.channel.write(Unpooled.wrappedBuffer(new byte[100]));
         }
@@ -184,7 +185,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
     /** This is how curl refuses a server's certificate. */
     @Test
     void explainsAnUnencryptedAlert() throws Exception {
-        TlsPair.End server = new TlsPair.End(port().newAcceptor());
+        TlsPair.End server = new TlsPair.End(openPort().newAcceptor());
         TlsPair.End client = new TlsPair.End(handler(jdkClient()));
         assertThat(client.deliverTo(server)).isTrue();
         server.channel.writeInbound(Unpooled.wrappedBuffer(new byte[] {21, 3, 3, 0, 2, 2, 48}));
@@ -196,7 +197,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
 
     @Test
     void partialRecordStaysInTheHandlerWhereItIsCharged() throws Exception {
-        TlsPair pair = assertServed(connect(dialer(), port()), nativeTls);
+        TlsPair pair = assertServed(connect(dialer(), openPort()), nativeTls);
         pair.client.send(1000);
         ByteBuf partial = pair.client.channel.<ByteBuf>readOutbound().writerIndex(500);
         pair.server.channel.writeInbound(partial);
@@ -212,7 +213,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
         Authority.Issued caller = files.issue("caller", Kind.P256);
         assertServed(
                 connect(jdkBuilder().keyManager(caller.key(), caller.certificate()).build(), port),
-                nativeTls);
+                false);
     }
 
     @ParameterizedTest
@@ -221,21 +222,23 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
         files.protocols = List.of(version);
         SslHandlerFactory port = port();
         SslContext client = jdkClient();
-        TlsPair first = assertServed(connect(client, port), nativeTls);
-        if (nativeTls) {
-            files.authority.revoke(
-                    files.file("crl"), List.of(files.tls("caller").identity().certificate()));
-            assertRefuses(connect(client, port).server, "was revoked");
-        } else {
-            assertThat(
-                            first.server
-                                    .tls()
-                                    .engine()
-                                    .getSession()
-                                    .getSessionContext()
-                                    .getSessionTimeout())
-                    .isOne();
-        }
+        TlsPair first = assertServed(connect(client, port), false);
+        assertThat(first.server.tls().engine().getSession().getSessionContext().getSessionTimeout())
+                .isOne();
+        first.close(); // An embedded channel must not be closed by another thread.
+        files.authority.revoke(
+                files.file("crl"), List.of(files.tls("caller").identity().certificate()));
+        assertThat(connect(client, port).server.receivedBytes).isZero();
+    }
+
+    @Test
+    void refusesRenegotiation() throws Exception {
+        files.protocols = List.of("TLSv1.2");
+        TlsPair pair = assertServed(connect(jdkClient(), port()), false);
+        var again = pair.client.tls().renegotiate();
+        pair.deliver();
+        assertThat(again.isSuccess()).isFalse();
+        assertThat(pair.server.errors).isNotEmpty();
     }
 
     @Test
@@ -247,19 +250,19 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
                         .ciphers(List.of(ECDSA_GCM))
                         .build();
         files.suites = List.of("TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384");
-        assertThat(connect(old, port()).isServed()).isFalse();
+        assertThat(connect(old, openPort()).isServed()).isFalse();
         files.suites = List.of("TLS_AES_128_GCM_SHA256");
-        assertThat(connect(old, port()).isServed()).isFalse();
-        assertServed(connect(jdkClient(), port()), nativeTls);
+        assertThat(connect(old, openPort()).isServed()).isFalse();
+        assertServed(connect(jdkClient(), openPort()), nativeTls);
         files.suites = List.of(ECDSA_GCM);
-        assertServed(connect(old, port()), nativeTls);
+        assertServed(connect(old, openPort()), nativeTls);
         files.suites = List.of(ECDSA_GCM, "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384");
-        assertServed(connect(old, port()), false);
+        assertServed(connect(old, openPort()), false);
         files.suites = List.of();
-        assertThat(connect(old, port()).server.tls().engine().getEnabledCipherSuites())
+        assertThat(connect(old, openPort()).server.tls().engine().getEnabledCipherSuites())
                 .noneMatch(suite -> suite.startsWith("TLS_RSA_"));
         files.protocols = List.of("TLSv1.3");
-        assertThat(connect(old, port()).isServed()).isFalse();
+        assertThat(connect(old, openPort()).isServed()).isFalse();
     }
 
     @ParameterizedTest
@@ -272,10 +275,10 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
         files.issue("server", kind);
         files.issue("caller", kind);
         files.suites = List.of("TLS_AES_128_GCM_SHA256", suite);
-        assertServed(connect(dialer(), port()), nativeTls);
+        assertServed(connect(dialer(), openPort()), nativeTls);
         files.protocols = List.of("TLSv1.2");
         files.suites = List.of(kind == Kind.RSA ? ECDSA_GCM : suite);
-        assertThat(connect(jdkClient(), port()).isServed()).isFalse();
+        assertThat(connect(jdkClient(), openPort()).isServed()).isFalse();
     }
 
     /** OpenSSL and kubeadm write keys as SEC 1 and PKCS #1. */
@@ -296,7 +299,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
             String type = kind == Kind.RSA ? "RSA PRIVATE KEY" : "EC PRIVATE KEY";
             pem.writeObject(new PemObject(type, bare.toASN1Primitive().getEncoded()));
         }
-        assertServed(connect(dialer(), port()), nativeTls);
+        assertServed(connect(dialer(), openPort()), nativeTls);
     }
 
     @ParameterizedTest
@@ -305,15 +308,16 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
         SslHandler curl = offering("h2", "http/1.1");
         SslHandlerFactory port =
                 peerPort ? port() : SslHandlerFactory.forClientPort(files.tls("server"));
-        assertServed(connect(curl, port), nativeTls);
+        assertServed(connect(curl, port), false);
         assertThat(curl.engine().getApplicationProtocol()).isEqualTo(expected);
     }
 
     @Test
-    void chosenProviderLeavesTheSecurityPolicyUnchanged() {
-        String policy = Security.getProperty("jdk.tls.disabledAlgorithms");
-        Sha1Signatures.allow();
-        assertThat(Security.getProperty("jdk.tls.disabledAlgorithms")).isEqualTo(policy);
+    void preferenceForBoringSslRefusesNoCertificate() throws Exception {
+        System.setProperty(PROVIDER_PROPERTY, "boringssl");
+        files.issue("caller", Kind.ED25519);
+        assertServed(connect(dialer(), port()), false);
+        assertServed(connect(dialer(), openPort()), true);
     }
 
     @Test
@@ -336,7 +340,6 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
                 .isInstanceOf(SSLHandshakeException.class)
                 .hasCauseInstanceOf(CertificateException.class);
         assertThat(ExceptionMessages.describe(failure)).contains(reason).doesNotContain("OpenSsl");
-        assertThat(end.isNative()).as("native").isEqualTo(nativeTls);
         assertThat(end.receivedBytes).isZero();
     }
 
@@ -382,7 +385,14 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
         return jdkBuilder().keyManager(files.tls("caller").identity()).build();
     }
 
+    /** Returns a port that asks for no certificate. */
+    private SslHandlerFactory openPort() throws IOException {
+        files.mutual = false;
+        return SslHandlerFactory.forPeerPort(files.peerTls("server"));
+    }
+
     private SslHandlerFactory port() throws IOException {
+        files.mutual = true;
         return SslHandlerFactory.forPeerPort(files.peerTls("server"));
     }
 

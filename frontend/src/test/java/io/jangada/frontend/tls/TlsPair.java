@@ -22,6 +22,8 @@ import java.util.Objects;
  * The two ends of a TLS connection in memory, after their handshake and one byte in each direction.
  */
 final class TlsPair implements AutoCloseable {
+    private static final int HANDSHAKE_RECORD = 22;
+
     final End client;
     final End server;
 
@@ -99,7 +101,7 @@ final class TlsPair implements AutoCloseable {
         ByteBuf records = Unpooled.buffer();
         while (messages.isReadable()) {
             int length = Math.min(recordBytes, messages.readableBytes());
-            records.writeByte(ClientHello.HANDSHAKE_RECORD).writeShort(0x0301).writeShort(length);
+            records.writeByte(HANDSHAKE_RECORD).writeShort(0x0301).writeShort(length);
             records.writeBytes(messages, length);
         }
         return records;

@@ -27,7 +27,6 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
@@ -61,7 +60,6 @@ final class PeerChannel implements PeerConnection {
     private final SequencedSet<PeerClientStream> waiting = new LinkedHashSet<>();
     private final Deque<SocketAddress> untried = new ArrayDeque<>();
     private final Set<PeerClientHandler> draining = new LinkedHashSet<>();
-    private final Set<SocketAddress> retried = new HashSet<>();
     private final CountDownLatch terminated = new CountDownLatch(1);
 
     private @Nullable PeerClientHandler handler;
@@ -154,7 +152,6 @@ final class PeerChannel implements PeerConnection {
 
     private void connect(List<SocketAddress> all) {
         untried.addAll(all);
-        retried.clear();
         onDisconnected(
                 Status.UNAVAILABLE.withDescription(HostResolver.describeUnknownHost(address)));
     }
@@ -200,18 +197,9 @@ final class PeerChannel implements PeerConnection {
                                                             PeerErrorHandler.toStatus(
                                                                     result.cause()));
                                                     PeerErrorHandler.closeSocket(socket);
-                                                } else {
-                                                    planRetry(remote);
                                                 }
                                             });
                         });
-    }
-
-    /** A peer of 0.6.0 accepts some valid certificates only in the second handshake of a host. */
-    private void planRetry(SocketAddress reached) {
-        if (tls != null && retried.add(reached)) {
-            untried.addFirst(reached);
-        }
     }
 
     private @Nullable Channel openSocket(SocketAddress remote) {

@@ -24,7 +24,7 @@ final class Sha1ClientTest {
     @TempDir private Path folder;
 
     @Test
-    void servesAClientThatSignsWithSha1() throws Exception {
+    void leavesThePolicyAgainstSha1InForce() throws Exception {
         Tools.require("openssl");
         new TestCertificates(folder).member("db");
         openssl("req -x509 -newkey rsa:2048 -nodes -subj /CN=old -keyout old.key -out old.crt");
@@ -34,7 +34,7 @@ final class Sha1ClientTest {
             Await.sparingly(
                     "the member serves a client that signs with SHA-256",
                     () -> requestVersion(port, "RSA+SHA256").contains("200 OK"));
-            assertThat(requestVersion(port, "RSA+SHA1")).contains("200 OK");
+            assertThat(requestVersion(port, "RSA+SHA1")).doesNotContain("200 OK");
         } finally {
             member.destroyForcibly().waitFor();
         }

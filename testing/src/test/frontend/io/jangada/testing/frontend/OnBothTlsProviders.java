@@ -6,7 +6,10 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the tests of a subclass with BoringSSL, and again with the JDK's TLS. */
+/**
+ * Runs the tests of a subclass with BoringSSL where a port can use it, and again with only the
+ * JDK's TLS.
+ */
 @ParameterizedClass(name = "native: {0}")
 @ValueSource(booleans = {true, false})
 public abstract class OnBothTlsProviders {
@@ -16,7 +19,7 @@ public abstract class OnBothTlsProviders {
 
     @BeforeEach
     final void selectProvider() {
-        System.setProperty(PROVIDER_PROPERTY, nativeTls ? "boringssl" : "jdk");
+        System.setProperty(PROVIDER_PROPERTY, nativeTls ? "auto" : "jdk");
     }
 
     @AfterEach

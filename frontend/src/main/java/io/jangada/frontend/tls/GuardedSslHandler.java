@@ -1,0 +1,65 @@
+package io.jangada.frontend.tls;
+
+import io.jangada.tls.Trust;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProtocols;
+import io.netty.util.ReferenceCounted;
+
+import java.util.concurrent.Executor;
+
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * A TLS handler whose first handshake is its last, and that closes its connection when the other
+ * side's certificate is revoked.
+ */
+final class GuardedSslHandler extends SslHandler {
+    private static final String[] NO_PROTOCOLS = {};
+
+    private final X509ExtendedTrustManager trust;
+
+    GuardedSslHandler(SSLEngine engine, X509ExtendedTrustManager trust, Executor tasks) {
+        super(engine, tasks);
+        this.trust = trust;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) throws Exception {
+        var _ =
+                handshakeFuture()
+                        .addListener(handshake -> {
+                            if (handshake.isSuccess()) {
+                                forbidRenegotiation();
+                                watchForRevocation(context.channel());
+                            }
+                        });
+        super.handlerAdded(context);
+    }
+
+    /**
+     * A handshake costs a member far more than its client. BoringSSL and TLS 1.3 have no
+     * renegotiation, and the JDK's switch for it would apply to the whole process.
+     */
+    private void forbidRenegotiation() {
+        if (!(engine() instanceof ReferenceCounted)
+                && engine().getSession().getProtocol().equals(SslProtocols.TLS_v1_2)) {
+            engine().setEnabledProtocols(NO_PROTOCOLS);
+        }
+    }
+
+    private void watchForRevocation(Channel channel) {
+        if (trust instanceof Trust files && files.hasRevocationFile()) {
+            Runnable endWatch = files.watch(engine().getSession(), () -> closeSocket(channel));
+            var _ = channel.closeFuture().addListener(_ -> endWatch.run());
+        }
+    }
+
+    /** Bypasses the handlers of HTTP/2 and TLS, which would wait for the other side. */
+    private static void closeSocket(Channel channel) {
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        var _ = first == null ? channel.close() : first.close();
+    }
+}
