@@ -15,6 +15,7 @@ import io.jangada.embedded.internal.remote.ClientTrust;
 import io.jangada.node.RaftCodec;
 import io.jangada.testing.Await;
 import io.jangada.tls.Authority;
+import io.jangada.tls.Demands;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Trust;
 import io.jangada.transport.PeerTls;
@@ -33,6 +34,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Which certificate opens which port. */
 final class RemoteTlsTest extends ClusterTestBase {
@@ -133,6 +135,41 @@ final class RemoteTlsTest extends ClusterTestBase {
             Await.until(() ->
                     String.valueOf(TestCluster.failureOf(client.query(COUNT, "raft")).getMessage())
                             .contains("check the TLS settings"));
+        }
+    }
+
+    @Test
+    void administratorIsNoPeerEvenWithAHost() throws IOException {
+        members.issue(new Authority.Subject("ops", List.of("127.0.0.1"), false), now, later)
+                .write(crt("local"), key("local"));
+        var proof = tls("member").proof();
+        assertThat(proof.test(chain("member")[0], "127.0.0.1")).isTrue();
+        assertThat(proof.test(chain("ops")[0], "127.0.0.1")).isFalse();
+        assertThat(proof.test(chain("local")[0], "127.0.0.1")).isFalse();
+    }
+
+    @Test
+    void revocationEndsTheConnectionOfAClient() throws IOException {
+        String address = cluster.address(101);
+        Path list = root.resolve("revoked.crl");
+        clients.revoke(list, List.of());
+        Trust trust = Trust.of(crt("clients"), list, Demands.NONE);
+        cluster.start(member().serveClients(ClientPort.at(address).withTrust(trust)));
+        try (var client =
+                WordCounts.client(address)
+                        .tls(crt("members"), crt("client"), key("client"))
+                        .requestTimeout(Duration.ofMillis(300))
+                        .build()) {
+            Supplier<String> failure =
+                    () ->
+                            client.query(COUNT, "raft")
+                                    .handle((_, failed) -> String.valueOf(failed))
+                                    .join();
+            Await.until(() -> failure.get().equals("null"));
+            clients.revoke(list, List.of(chain("client")));
+            Await.sparingly(
+                    "the client is refused",
+                    () -> failure.get().contains("check the TLS settings"));
         }
     }
 

@@ -244,6 +244,11 @@ public final class GrpcTransport implements Transport {
         peers.handshake().markAddedAt(index);
     }
 
+    /** Returns the hosts of all members in the known configurations. Any thread may call it. */
+    public List<String> memberHosts() {
+        return peers.memberHosts();
+    }
+
     @Override
     public boolean hasAddress(ServerId member, Members next) {
         return peers.hasAddress(member, next);

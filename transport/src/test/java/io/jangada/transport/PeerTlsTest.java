@@ -40,7 +40,9 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -51,6 +53,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Logger;
 
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /** Tests mutual TLS between members. Each has its own host: 127.0.0.1, 127.0.0.2 and so on. */
@@ -127,6 +130,29 @@ final class PeerTlsTest {
             a.awaitConnected();
             assertThat(a.send(2, TestTransport.heartbeat(7))).isTrue();
             assertThat(b.next().frame()).isEqualTo(TestTransport.heartbeat(7));
+        }
+    }
+
+    @Test
+    void watchCanCloseTheConnectionsOfBothDirections() throws Exception {
+        Map<SSLSession, Runnable> open = new ConcurrentHashMap<>();
+        Set<Boolean> directions = ConcurrentHashMap.newKeySet();
+        RevocationWatch watch =
+                (session, close) -> {
+                    open.put(session, close);
+                    directions.add(session.getPeerPort() == port);
+                    return () -> open.remove(session);
+                };
+        try (TestTransport a = new TestTransport(settings(1, tls(authority, 1))).start();
+                TestTransport b =
+                        new TestTransport(settings(2, tls(authority, 2).withRevocations(watch)))
+                                .start()) {
+            a.awaitConnected();
+            b.awaitConnected();
+            assertThat(directions).containsOnly(true, false);
+            List<Runnable> closers = List.copyOf(open.values());
+            closers.forEach(Runnable::run);
+            Await.until(() -> Collections.disjoint(closers, open.values()));
         }
     }
 

@@ -7,7 +7,6 @@ import io.jangada.transport.PeerTls;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.security.cert.CertificateException;
 
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -44,21 +43,19 @@ public record ClientPortSettings(
         }
         TlsSource.requireCovers(peers, PeerUrls.parse("https://" + address), "the client port");
         try {
-            return new PeerTls(
-                    peers.serves(),
-                    peers.asks(),
-                    new ClientTrust(trust.load(), peers.trust()),
-                    true,
-                    peers.protocols(),
-                    peers.suites(),
-                    peers.proof());
+            X509ExtendedTrustManager clients = trust.load();
+            PeerTls tls =
+                    new PeerTls(
+                            peers.serves(),
+                            peers.asks(),
+                            new ClientTrust(clients, peers.trust()),
+                            true,
+                            peers.protocols(),
+                            peers.suites(),
+                            peers.proof());
+            return TlsSource.withRevocations(tls, clients);
         } catch (CertificateException | IOException unusable) {
-            throw new IOException(
-                    "serveClients: "
-                            + (unusable instanceof FileSystemException
-                                    ? unusable
-                                    : unusable.getMessage()),
-                    unusable);
+            throw new IOException("serveClients: " + unusable.getMessage(), unusable);
         }
     }
 }

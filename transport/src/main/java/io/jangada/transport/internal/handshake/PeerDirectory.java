@@ -11,6 +11,7 @@ import io.jangada.transport.internal.codec.PeerProtocol;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -268,6 +269,14 @@ public final class PeerDirectory {
     /** Like {@link #hasLeader}, but false if {@code peer} is itself the leader. */
     public synchronized boolean hasLeaderOtherThan(ServerId peer) {
         return hasLeader() && !peer.equals(leader);
+    }
+
+    /** The hosts of the configured members, this one included. */
+    public List<String> memberHosts() {
+        View current = view;
+        List<Address> all = new ArrayList<>(PeerProtocol.parseUrls(current.ownUrls));
+        current.peers.values().forEach(all::addAll);
+        return all.stream().map(Address::host).toList();
     }
 
     public SortedSet<ServerId> configuredIds() {

@@ -35,7 +35,7 @@ public final class ClientSockets implements AutoCloseable {
     private static final int CALLS_PER_CONNECTION_MAX = 4096;
     private static final int HEADER_BYTES_MAX = 2 << 10;
 
-    /** Only a handshake checks that a certificate has neither expired nor been revoked. */
+    /** Only a handshake checks that a certificate has not expired, and that its CA is trusted. */
     private static final long CONNECTION_AGE_MINUTES = 10;
 
     private final EventLoopGroup loop = ShadedPeerSockets.newEventLoops(1, THREAD_NAME);
@@ -72,8 +72,12 @@ public final class ClientSockets implements AutoCloseable {
                 builder.bossEventLoopGroup(handshakes)
                         .workerEventLoopGroup(loop)
                         .channelFactory(() ->
-                                ShadedPeerSockets.newServerChannel(
-                                        address, new ShadedConnectionLimiter(connectionsMax), loop))
+                                ShadedRevocationHandler.installOnAccepted(
+                                        ShadedPeerSockets.newServerChannel(
+                                                address,
+                                                new ShadedConnectionLimiter(connectionsMax),
+                                                loop),
+                                        tls))
                         .withOption(ChannelOption.SO_REUSEADDR, true)
                         .flowControlWindow(PeerSockets.WINDOW_BYTES)
                         .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)

@@ -166,7 +166,10 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
                 new ShadedConnectionLimiter(settings.limits().connectionsMax());
         return builder.bossEventLoopGroup(loops)
                 .workerEventLoopGroup(raftLoop)
-                .channelFactory(() -> newServerChannel(unbound.next(), limiter, raftLoop))
+                .channelFactory(() ->
+                        ShadedRevocationHandler.installOnAccepted(
+                                newServerChannel(unbound.next(), limiter, raftLoop),
+                                first.tls() ? tls : null))
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
                 .flowControlWindow(WINDOW_BYTES);
     }
@@ -215,7 +218,8 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
             @Nullable PeerTls tls,
             Duration connectTimeout,
             ScheduledExecutorService loop) {
-        NettyChannelBuilder builder = address.socketPath() == null ? tcp(target) : unix(address);
+        NettyChannelBuilder builder =
+                address.socketPath() == null ? tcp(target, tls) : unix(address, tls);
         if (tls == null) {
             builder.usePlaintext();
         } else {
@@ -229,30 +233,34 @@ public final class ShadedPeerSockets implements PeerSockets, TransportSockets {
                 .flowControlWindow(WINDOW_BYTES);
     }
 
-    private static NettyChannelBuilder tcp(String target) {
+    private static NettyChannelBuilder tcp(String target, @Nullable PeerTls tls) {
         return NettyChannelBuilder.forTarget(target)
-                .channelFactory(paced(EPOLL ? EpollSocketChannel.class : NioSocketChannel.class))
+                .channelFactory(
+                        channels(EPOLL ? EpollSocketChannel.class : NioSocketChannel.class, tls))
                 .withOption(ChannelOption.TCP_NODELAY, true);
     }
 
-    private static NettyChannelBuilder unix(Address address) {
+    private static NettyChannelBuilder unix(Address address, @Nullable PeerTls tls) {
         SocketAddress socket = bindAddress(address);
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forAddress(socket)
                         .channelFactory(
-                                paced(
+                                channels(
                                         EPOLL
                                                 ? EpollDomainSocketChannel.class
-                                                : NioUnixSockets.channelType()),
+                                                : NioUnixSockets.channelType(),
+                                        tls),
                                 socket.getClass());
         // Null removes the TCP options that gRPC sets, of which Netty would warn.
         return builder.withOption(ChannelOption.SO_KEEPALIVE, null)
                 .withOption(EpollChannelOption.TCP_USER_TIMEOUT, null);
     }
 
-    private static ChannelFactory<Channel> paced(Class<? extends Channel> type) {
+    private static ChannelFactory<Channel> channels(
+            Class<? extends Channel> type, @Nullable PeerTls tls) {
         ChannelFactory<Channel> plain = new ReflectiveChannelFactory<>(type);
-        return () -> ShadedIoPacer.install(plain.newChannel());
+        return () ->
+                ShadedIoPacer.install(ShadedRevocationHandler.install(plain.newChannel(), tls));
     }
 
     static SslContext sslContext(SslContextBuilder builder, PeerTls tls) {
