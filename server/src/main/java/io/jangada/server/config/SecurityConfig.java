@@ -1,5 +1,6 @@
 package io.jangada.server.config;
 
+import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.storage.FileDisk;
 import io.jangada.tls.Authority;
 import io.jangada.tls.Demands;
@@ -7,6 +8,7 @@ import io.jangada.tls.Demands.Role;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Names;
 import io.jangada.tls.Tls;
+import io.jangada.tls.TlsFile;
 import io.jangada.tls.Trust;
 import io.jangada.transport.PeerTls;
 
@@ -15,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -24,13 +25,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-import javax.net.ssl.X509ExtendedTrustManager;
-
 /**
  * The TLS settings of a member, for clients and for peers.
  *
  * @param clients for client connections; null if no client URL uses TLS
  * @param peers for incoming and outgoing peer connections; null without peer TLS
+ * @param memberRule tells members' certificates from clients'; null if the peer port needs none
  * @param commonNameIsUser whether the common name of a client's certificate is its user name
  * @param secure whether {@code --secure} is set. Until authentication is enabled, only a client
  *     with a certificate for root is then served
@@ -39,6 +39,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 public record SecurityConfig(
         @Nullable Tls clients,
         @Nullable PeerTls peers,
+        @Nullable MemberCertificateRule memberRule,
         boolean commonNameIsUser,
         boolean secure,
         boolean statusRequiresLogin) {
@@ -48,38 +49,6 @@ public record SecurityConfig(
 
     /** A self-signed certificate that expires within this time is replaced at the start. */
     private static final Duration RENEWAL_MARGIN = Duration.ofDays(7);
-
-    /** Clients and peers have the same TLS flags, with different prefixes. */
-    private record Side(
-            Flag<String> certificate,
-            Flag<String> key,
-            Flag<String> trustedCa,
-            Flag<Boolean> autoTls,
-            Flag<Boolean> clientCertAuth,
-            Flag<String> allowedNames,
-            Flag<String> allowedHosts,
-            Flag<String> revoked) {
-        static final Side CLIENTS =
-                new Side(
-                        ServerFlags.CERT_FILE,
-                        ServerFlags.KEY_FILE,
-                        ServerFlags.TRUSTED_CA_FILE,
-                        ServerFlags.AUTO_TLS,
-                        ServerFlags.CLIENT_CERT_AUTH,
-                        ServerFlags.CLIENT_CERT_ALLOWED_CN,
-                        ServerFlags.CLIENT_CERT_ALLOWED_HOSTNAME,
-                        ServerFlags.CLIENT_CRL_FILE);
-        static final Side PEERS =
-                new Side(
-                        ServerFlags.PEER_CERT_FILE,
-                        ServerFlags.PEER_KEY_FILE,
-                        ServerFlags.PEER_TRUSTED_CA_FILE,
-                        ServerFlags.PEER_AUTO_TLS,
-                        ServerFlags.PEER_CLIENT_CERT_AUTH,
-                        ServerFlags.PEER_CERT_ALLOWED_CN,
-                        ServerFlags.PEER_CERT_ALLOWED_HOSTNAME,
-                        ServerFlags.PEER_CRL_FILE);
-    }
 
     /**
      * Loads the certificates and keys that the flags name.
@@ -103,15 +72,24 @@ public record SecurityConfig(
         }
         List<String> protocols = CipherFlags.protocols(flags, secure);
         List<String> suites = CipherFlags.suites(flags, protocols, warnings);
+        TlsFlagCheck.check(
+                flags, Files.isDirectory(directory.resolve(DataDirectory.MEMBER)), warnings);
         CertificateLoader sources =
                 new CertificateLoader(flags, directory, warnings, secure, protocols, suites);
-        Tls clients = sources.tls(Side.CLIENTS, listeners, clientUrls);
-        Tls peers = sources.tls(Side.PEERS, peerUrls, peerUrls);
-        boolean commonNameIsUser = clients != null && flags.get(ServerFlags.CLIENT_CERT_AUTH);
+        Tls clients = sources.tls(TlsFlags.CLIENTS, listeners, clientUrls);
+        Tls peers = sources.tls(TlsFlags.PEERS, peerUrls, peerUrls);
+        PeerTls peerTls = null;
+        MemberCertificateRule memberRule = null;
+        if (peers != null) {
+            Identity outgoing = sources.outgoingIdentity(peers);
+            memberRule = sources.memberRule(outgoing, peers, clients);
+            peerTls = sources.peerTls(peers, outgoing, memberRule);
+        }
         return new SecurityConfig(
                 clients,
-                peers == null ? null : sources.peerTls(peers),
-                commonNameIsUser || secure,
+                peerTls,
+                memberRule,
+                flags.get(ServerFlags.CLIENT_CERT_AUTH) || secure,
                 secure,
                 flags.get(ServerFlags.STATUS_REQUIRES_LOGIN));
     }
@@ -122,8 +100,8 @@ public record SecurityConfig(
                 throw new StartupException("--secure requires https URLs, but found " + url);
             }
         }
-        for (Side side : List.of(Side.CLIENTS, Side.PEERS)) {
-            for (Flag<String> flag : List.of(side.certificate, side.key, side.trustedCa)) {
+        for (TlsFlags side : List.of(TlsFlags.CLIENTS, TlsFlags.PEERS)) {
+            for (Flag<String> flag : List.of(side.certificate(), side.key(), side.trustedCa())) {
                 if (!flags.isSet(flag)) {
                     throw new StartupException("--secure requires " + flag);
                 }
@@ -145,114 +123,104 @@ public record SecurityConfig(
          * @param listening the URLs that decide whether TLS is needed
          * @param all all listen and advertised URLs; a self-signed certificate covers their hosts
          */
-        @Nullable Tls tls(Side side, List<MemberUrl> listening, List<MemberUrl> all)
+        @Nullable Tls tls(TlsFlags side, List<MemberUrl> listening, List<MemberUrl> all)
                 throws StartupException {
-            Flag<String> certificate = side.certificate;
-            Flag<Boolean> auto = side.autoTls;
-            Flag<String> caFlag = side.trustedCa;
-            boolean given = flags.isSet(certificate) || flags.isSet(side.key);
-            boolean clientCertAuth = flags.get(side.clientCertAuth);
-            boolean mutual = clientCertAuth || flags.isSet(caFlag);
-            if (given || mutual) {
-                Flag<?> name = given ? certificate : clientCertAuth ? side.clientCertAuth : caFlag;
-                all.stream()
-                        .filter(url -> !url.isTls())
-                        .distinct()
-                        .forEach(url ->
-                                warnings.add(name + " has no effect on the non-TLS URL " + url));
-            }
-            if (given && flags.get(auto)) {
-                warnings.add(auto + " has no effect together with " + certificate);
-            }
-            MemberUrl first = listening.stream().filter(MemberUrl::isTls).findFirst().orElse(null);
-            if (first == null && (!given || side.equals(Side.CLIENTS))) {
+            if (!side.hasIdentity(flags)) {
+                for (MemberUrl url : listening) {
+                    if (url.isTls()) {
+                        throw new StartupException(
+                                "%s needs %s and %s, or %s"
+                                        .formatted(
+                                                url,
+                                                side.certificate(),
+                                                side.key(),
+                                                side.autoTls()));
+                    }
+                }
                 return null;
             }
-            if (!given && !flags.get(auto)) {
-                throw new StartupException(
-                        "%s needs %s and %s, or %s".formatted(first, certificate, side.key, auto));
-            }
-            boolean trustAll = !given && side.equals(Side.PEERS);
-            warnOfIgnoredConstraints(side, mutual, trustAll);
+            boolean given = side.hasFiles(flags);
             return new Tls(
-                    given ? identity(certificate, side.key) : selfSigned(side, all),
-                    trustAll ? Trust.insecureTrustAll() : trust(side, caFlag),
-                    mutual,
+                    given ? identity(side.certificate(), side.key()) : selfSigned(side, all),
+                    !given && side.equals(TlsFlags.PEERS) ? Trust.insecureTrustAll() : trust(side),
+                    flags.isSet(side.trustedCa()),
                     protocols,
                     suites);
-        }
-
-        private void warnOfIgnoredConstraints(Side side, boolean mutual, boolean trustAll) {
-            Flag<String> caFlag = side.trustedCa;
-            if (trustAll && flags.isSet(caFlag)) {
-                warnings.add(caFlag + " has no effect together with --peer-auto-tls");
-            }
-            String why =
-                    trustAll
-                            ? "together with --peer-auto-tls"
-                            : "without "
-                                    + caFlag
-                                    + ": no certificate is requested from the other side";
-            for (Flag<String> flag : List.of(side.allowedNames, side.allowedHosts, side.revoked)) {
-                if ((!mutual || trustAll) && flags.isSet(flag)) {
-                    warnings.add(flag + " has no effect " + why);
-                }
-            }
         }
 
         private Identity identity(Flag<String> certificate, Flag<String> key)
                 throws StartupException {
             try {
                 Identity identity = Identity.of(file(certificate), file(key));
-                FilePermissionCheck.check(file(key), "600", secure, warnings);
+                FilePermissionCheck.check(file(key).path(), "600", secure, warnings);
+                String defect = identity.findDefect();
+                if (defect != null) {
+                    warnings.add(file(certificate) + " will be refused: " + defect);
+                }
                 return identity;
             } catch (IOException unusable) {
-                throw unusable(certificate, unusable);
+                throw new StartupException(String.valueOf(unusable.getMessage()));
             }
         }
 
-        private X509ExtendedTrustManager trust(Side side, Flag<String> caFlag)
-                throws StartupException {
-            Role role = !secure ? Role.ANY : side.equals(Side.PEERS) ? Role.MEMBER : Role.CLIENT;
-            Demands constraints =
-                    new Demands(flags.list(side.allowedNames), flags.list(side.allowedHosts), role);
-            Flag<String> revoked = side.revoked;
+        private Trust trust(TlsFlags side) throws StartupException {
+            Role role =
+                    !secure ? Role.ANY : side.equals(TlsFlags.PEERS) ? Role.MEMBER : Role.CLIENT;
             try {
-                return Trust.of(
-                        flags.isSet(caFlag) ? file(caFlag) : null,
-                        flags.isSet(revoked) ? file(revoked) : null,
-                        constraints);
+                return Trust.ofFiles(
+                        flags.isSet(side.trustedCa()) ? file(side.trustedCa()) : null,
+                        flags.isSet(side.revoked()) ? file(side.revoked()) : null,
+                        new Demands(
+                                flags.list(side.allowedNames()),
+                                flags.list(side.allowedHosts()),
+                                role));
             } catch (IOException unusable) {
-                throw unusable(caFlag, unusable);
+                throw new StartupException(String.valueOf(unusable.getMessage()));
             }
         }
 
-        private Path file(Flag<String> flag) throws StartupException {
+        private TlsFile file(Flag<String> flag) throws StartupException {
             if (!flags.isSet(flag)) {
                 throw new StartupException(flag + " is missing");
             }
-            return ServerConfig.path(flag.name(), flags.get(flag));
+            return new TlsFile(flag.toString(), ServerConfig.path(flag.name(), flags.get(flag)));
         }
 
-        private static StartupException unusable(Flag<String> what, IOException cause) {
-            return new StartupException(
-                    what
-                            + ": "
-                            + cause.getMessage()
-                            + (cause instanceof NoSuchFileException ? " does not exist" : ""));
+        /** Returns what this member presents when it connects to another. */
+        Identity outgoingIdentity(Tls peers) throws StartupException {
+            return flags.isSet(ServerFlags.PEER_CLIENT_CERT_FILE)
+                    ? identity(ServerFlags.PEER_CLIENT_CERT_FILE, ServerFlags.PEER_CLIENT_KEY_FILE)
+                    : peers.identity();
+        }
+
+        /**
+         * Returns null if the peer port asks for no certificate, or the flags name the members'.
+         */
+        @Nullable MemberCertificateRule memberRule(
+                Identity outgoing, Tls peers, @Nullable Tls clients) throws StartupException {
+            if (!peers.mutual() || TlsFlags.PEERS.allowLists().stream().anyMatch(flags::isSet)) {
+                return null;
+            }
+            // The default URL says nothing about a member that has restarted without the flag.
+            Flag<List<MemberUrl>> advertised = ServerFlags.INITIAL_ADVERTISE_PEER_URLS;
+            List<MemberUrl> own = flags.isSet(advertised) ? flags.get(advertised) : List.of();
+            return new MemberCertificateRule(
+                    outgoing,
+                    own.stream().map(MemberUrl::host).toList(),
+                    (Trust) peers.trust(),
+                    clients != null && clients.mutual() ? (Trust) clients.trust() : null,
+                    secure);
         }
 
         /** Adds the settings that only peer connections have. */
-        PeerTls peerTls(Tls tls) throws StartupException {
+        PeerTls peerTls(Tls tls, Identity outgoing, @Nullable MemberCertificateRule rule)
+                throws StartupException {
             boolean skipHostCheck =
                     flags.get(ServerFlags.PEER_SKIP_CLIENT_SAN_VERIFICATION) && !secure;
-            Flag<String> clientCertFlag = ServerFlags.PEER_CLIENT_CERT_FILE;
             return new PeerTls(
                     tls.identity(),
-                    flags.isSet(clientCertFlag)
-                            ? identity(clientCertFlag, ServerFlags.PEER_CLIENT_KEY_FILE)
-                            : tls.identity(),
-                    tls.trust(),
+                    outgoing,
+                    rule == null ? tls.trust() : ((Trust) tls.trust()).withCallerRule(rule),
                     tls.mutual(),
                     tls.protocols(),
                     tls.suites(),
@@ -260,20 +228,20 @@ public record SecurityConfig(
         }
 
         /**
-         * As in etcd, a certificate without host names is valid for every host, except under {@code
-         * --secure}.
+         * As in etcd, a member's certificate without host names is valid for every host, except
+         * under {@code --secure}.
          */
         private boolean matchesHost(X509Certificate certificate, String host) {
             return (!secure && !Names.hasHosts(certificate)) || Names.covers(certificate, host);
         }
 
         /** Returns the member's self-signed certificate, and creates or renews it if necessary. */
-        private Identity selfSigned(Side side, List<MemberUrl> urls) throws StartupException {
+        private Identity selfSigned(TlsFlags side, List<MemberUrl> urls) throws StartupException {
             long years = flags.get(ServerFlags.SELF_SIGNED_CERT_VALIDITY, warnings);
             Path folder =
                     directory
                             .resolve("fixtures")
-                            .resolve(side.equals(Side.PEERS) ? "peer" : "client");
+                            .resolve(side.equals(TlsFlags.PEERS) ? "peer" : "client");
             Path certificate = folder.resolve("cert.pem");
             Path key = folder.resolve("key.pem");
             try {
@@ -295,7 +263,7 @@ public record SecurityConfig(
                         "created a self-signed certificate for " + hosts + ": " + certificate);
                 return Identity.of(certificate, key);
             } catch (IOException failed) {
-                throw new StartupException(side.autoTls + ": " + folder, failed);
+                throw new StartupException(side.autoTls() + ": " + folder, failed);
             }
         }
     }

@@ -19,6 +19,7 @@ import io.jangada.node.storage.ScrubPolicy;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.Status;
+import io.jangada.server.config.MemberCertificateRule;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
@@ -186,7 +187,13 @@ public final class MemberServer implements AutoCloseable {
                 NodeLimits.fit(TransportLimits.DEFAULT, budget)
                         .withConnections(FileDescriptorBudget.peerConnectionsMax());
         String initialCluster = host.storage().identity().initialCluster();
-        return host.connect(listen, initialCluster, limits, () -> new NettyPeerSockets(endpoints));
+        GrpcTransport transport =
+                host.connect(listen, initialCluster, limits, () -> new NettyPeerSockets(endpoints));
+        MemberCertificateRule rule = config.security().memberRule();
+        if (rule != null) {
+            rule.readHostsFrom(transport::memberHosts);
+        }
+        return transport;
     }
 
     private static Config nodeConfig(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.server.datadir.ConfigLoader;
+import io.jangada.server.support.TestMember;
 import io.jangada.testing.tls.TestCertificates;
 import io.jangada.tls.Authority;
 import io.jangada.tls.Pem;
@@ -13,6 +14,9 @@ import io.jangada.transport.PeerTls;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -155,7 +159,11 @@ final class SecurityConfigTest {
                 Authority.read(certificates.file("ca.crt"), certificates.file("ca.key"));
         Path list = certificates.file("revoked.crl");
         authority.revoke(list, List.of(certificate("bob")));
-        assertAcceptsOnly(peers(signed("--peer-crl-file=" + list)).trust(), "alice", "bob");
+        assertAcceptsOnly(
+                peers(signed("--peer-crl-file=" + list, "--peer-cert-allowed-cn=alice,bob"))
+                        .trust(),
+                "alice",
+                "bob");
         assertAcceptsOnly(clients(signed("--client-crl-file=" + list)).trust(), "alice", "bob");
     }
 
@@ -203,25 +211,98 @@ final class SecurityConfigTest {
                 .isEmpty();
     }
 
+    /** Expands CLIENT_TLS and PEER_TLS, and @NAME to the path of a file. */
+    private List<String> warningsOf(String line) throws StartupException {
+        return warnings(
+                line.replace(
+                                "CLIENT_TLS",
+                                "--listen-client-urls=https://h:1"
+                                        + " --advertise-client-urls=https://h:1 CLIENT_FILES")
+                        .replace(
+                                "PEER_TLS",
+                                "--listen-peer-urls=https://h:2"
+                                        + " --initial-advertise-peer-urls=https://h:2")
+                        .replace("CLIENT_FILES", "--cert-file=@db.crt --key-file=@db.key")
+                        .replace("PEER_FILES", "--peer-cert-file=@db.crt --peer-key-file=@db.key")
+                        .replace("@", folder + "/")
+                        .split(" ", -1));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    CLIENT_TLS --client-cert-auth | --client-cert-auth needs --trusted-ca-file
+                    CLIENT_TLS --client-cert-allowed-cn=a | --client-cert-allowed-cn needs --trusted-ca-file
+                    CLIENT_TLS --client-cert-allowed-hostname=a | --client-cert-allowed-hostname needs
+                    CLIENT_TLS --client-crl-file=@crl | --client-crl-file needs --trusted-ca-file
+                    CLIENT_TLS --trusted-ca-file=@ca.crt --client-cert-allowed-cn=, | --client-cert-allowed-cn has only empty items
+                    CLIENT_TLS --trusted-ca-file=@ca.crt --client-crl-file=@db.crt | --client-crl-file:
+                    CLIENT_TLS --trusted-ca-file=@db.key | --trusted-ca-file:
+                    CLIENT_TLS --trusted-ca-file=@ca.crt --listen-client-urls=https://h:1,http://0.0.0.0:3 | --trusted-ca-file would have no effect on http://0.0.0.0:3
+                    CLIENT_TLS --trusted-ca-file=@ca.crt --listen-client-http-urls=http://0.0.0.0:3 | --trusted-ca-file would have no effect on http://0.0.0.0:3
+                    CLIENT_FILES --trusted-ca-file=@ca.crt --listen-metrics-urls=https://h:3 | --trusted-ca-file would have no effect
+                    --client-cert-auth --trusted-ca-file=@ca.crt | --client-cert-auth would have no effect on http://localhost:2379
+                    CLIENT_FILES | --cert-file would have no effect on http://localhost:2379
+                    --auto-tls | --auto-tls would have no effect
+                    PEER_TLS PEER_FILES --peer-client-cert-auth | --peer-client-cert-auth needs --peer-trusted-ca-file
+                    PEER_TLS PEER_FILES --peer-cert-allowed-cn=a | --peer-cert-allowed-cn needs
+                    PEER_TLS PEER_FILES --peer-cert-allowed-hostname=a | --peer-cert-allowed-hostname needs
+                    PEER_TLS PEER_FILES --peer-crl-file=@crl | --peer-crl-file needs
+                    PEER_TLS PEER_FILES --peer-client-key-file=@db.key | --peer-client-key-file needs --peer-client-cert-file
+                    PEER_TLS PEER_FILES --peer-client-cert-file=@db.crt --peer-client-key-file=@none | --peer-client-key-file:
+                    PEER_TLS --peer-auto-tls --peer-client-cert-auth | --peer-client-cert-auth needs
+                    PEER_TLS --peer-auto-tls --peer-trusted-ca-file=@ca.crt | --peer-trusted-ca-file needs --peer-cert-file
+                    --peer-trusted-ca-file=@ca.crt | --peer-trusted-ca-file needs --peer-cert-file
+                    --peer-client-cert-file=@db.crt --peer-client-key-file=@db.key | --peer-client-cert-file needs
+                    PEER_FILES --peer-trusted-ca-file=@ca.crt --peer-client-cert-auth | --peer-client-cert-auth would have no effect on http://localhost:2380
+                    PEER_FILES --peer-trusted-ca-file=@ca.crt --listen-peer-urls=http://0.0.0.0:2 | --peer-trusted-ca-file would have no effect on http://0.0.0.0:2
+                    --peer-auto-tls --listen-peer-urls=http://0.0.0.0:2 | --peer-auto-tls would have no effect
+                    """)
+    void refusesAFlagThatWouldNotProtect(String flags, String error) {
+        assertThatThrownBy(() -> warningsOf(flags))
+                .isInstanceOf(StartupException.class)
+                .hasMessageStartingWith(error);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CLIENT_TLS --trusted-ca-file=@ca.crt"
+                        + " --listen-client-urls=https://h:1,http://127.0.0.1:3",
+                "CLIENT_TLS --trusted-ca-file=@ca.crt --listen-metrics-urls=http://0.0.0.0:3",
+                "CLIENT_TLS --listen-client-urls=https://h:1,http://0.0.0.0:3",
+                "CLIENT_FILES --listen-metrics-urls=https://h:3",
+                "PEER_FILES --peer-trusted-ca-file=@ca.crt"
+                        + " --initial-advertise-peer-urls=https://h:2"
+            })
+    void warnsOfAUrlThatIsOpenOnPurpose(String flags) throws StartupException {
+        assertThat(warningsOf(flags)).singleElement().asString().contains("the non-TLS URL");
+    }
+
     @Test
-    void warnsAboutTlsFlagsWithoutEffect() throws Exception {
+    void runningClusterGetsThePeerFlagsBeforeTheUrls() throws Exception {
+        TestMember.start(folder.resolve("data")).close();
         assertThat(
-                        warnings(
-                                "--client-cert-auth",
-                                "--trusted-ca-file=" + certificates.file("ca.crt")))
-                .containsExactly(
-                        "--client-cert-auth has no effect on the non-TLS URL"
-                                + " http://localhost:2379");
-        assertThat(
-                        warnings(
-                                "--listen-peer-urls=https://h:2",
-                                "--initial-advertise-peer-urls=https://h:2",
-                                "--peer-auto-tls",
-                                "--peer-trusted-ca-file=" + certificates.file("ca.crt"),
-                                "--peer-cert-allowed-cn=x"))
-                .containsExactly(
-                        "--peer-trusted-ca-file has no effect together with --peer-auto-tls",
-                        "--peer-cert-allowed-cn has no effect together with --peer-auto-tls");
+                        warningsOf(
+                                "PEER_FILES --peer-trusted-ca-file=@ca.crt"
+                                        + " --listen-peer-urls=http://0.0.0.0:2"))
+                .contains(
+                        "--peer-trusted-ca-file has no effect on the non-TLS URL http://0.0.0.0:2");
+    }
+
+    @Test
+    void warnsOfAnOwnCertificateThatWillBeRefused() throws Exception {
+        Instant past = Instant.now().minus(Duration.ofDays(1));
+        Authority.read(certificates.file("ca.crt"), certificates.file("ca.key"))
+                .issue(new Authority.Subject("db", List.of(), true), past, past)
+                .write(certificates.file("db.crt"), certificates.file("db.key"));
+        assertThat(warningsOf("CLIENT_TLS"))
+                .singleElement()
+                .asString()
+                .startsWith("--cert-file: ")
+                .contains("CN=db expired at");
     }
 
     @Test
@@ -231,11 +312,8 @@ final class SecurityConfigTest {
         Instant end = clients(security).identity().certificate().getNotAfter().toInstant();
         assertThat(Duration.between(Instant.now(), end).toDays()).isBetween(1094L, 1095L);
         assertThat(peers(security).mutual()).isFalse();
-        assertThat(
-                        peers(security("--auto-tls", "--peer-auto-tls", "--peer-client-cert-auth"))
-                                .mutual())
-                .isTrue();
-        assertThatThrownBy(() -> security("--auto-tls", "--self-signed-cert-validity=0"))
+        assertThatThrownBy(() ->
+                        security("--auto-tls", "--peer-auto-tls", "--self-signed-cert-validity=0"))
                 .hasMessage("--self-signed-cert-validity must be between 1 and 100, was 0");
     }
 

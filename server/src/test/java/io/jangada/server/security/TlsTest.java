@@ -9,20 +9,28 @@ import io.jangada.client.Permission;
 import io.jangada.client.Range;
 import io.jangada.examples.SecureTour;
 import io.jangada.server.config.Flags;
-import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 import io.jangada.testing.frontend.OnBothTlsProviders;
 import io.jangada.testing.tls.TestCertificates;
+import io.jangada.tls.Authority;
+import io.jangada.tls.Identity;
+import io.jangada.tls.Pem;
+import io.jangada.tls.Trust;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -31,6 +39,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 
 /** Client TLS: which clients are accepted, as which user, and how certificates are reloaded. */
 @Tag("long")
@@ -201,6 +213,62 @@ final class TlsTest extends OnBothTlsProviders {
         }
     }
 
+    @ParameterizedTest(name = "metrics port: {0}")
+    @ValueSource(booleans = {false, true})
+    void revocationClosesOnlyTheConnectionsOfThatCertificate(boolean metrics) throws Exception {
+        Authority authority =
+                Authority.read(certificates.file("ca.crt"), certificates.file("ca.key"));
+        Path list = certificates.file("revoked.crl");
+        authority.revoke(list, List.of());
+        int metricsPort = FreePorts.free();
+        try (TestMember member =
+                start(
+                        "--trusted-ca-file=" + certificates.file("ca.crt"),
+                        "--client-crl-file=" + list,
+                        "--listen-metrics-urls=https://127.0.0.1:" + metricsPort)) {
+            int port = metrics ? metricsPort : member.address().getPort();
+            try (Socket alice = connect("alice", port);
+                    Socket eve = connect("eve", port)) {
+                assertThat(isAnswered(eve)).isTrue();
+                certificates.member("db"); // A renewal closes nothing.
+                authority.revoke(list, Pem.certificates(certificates.file("eve.crt")));
+                Await.sparingly(
+                        "eve's connection is closed", () -> isAnswered(alice) && !isAnswered(eve));
+                assertThat(isAnswered(alice)).isTrue();
+            }
+        }
+    }
+
+    private Socket connect(String name, int port) throws Exception {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(
+                new KeyManager[] {
+                    Identity.of(certificates.file(name + ".crt"), certificates.file(name + ".key"))
+                },
+                new TrustManager[] {Trust.insecureTrustAll()},
+                null);
+        Socket socket = context.getSocketFactory().createSocket("127.0.0.1", port);
+        socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
+        return socket;
+    }
+
+    /** Asks for the version, and reads up to the end of its JSON. */
+    private static boolean isAnswered(Socket socket) {
+        try {
+            socket.getOutputStream()
+                    .write(
+                            "GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n"
+                                    .getBytes(StandardCharsets.US_ASCII));
+            int next;
+            do {
+                next = socket.getInputStream().read();
+            } while (next >= 0 && next != '}');
+            return next >= 0;
+        } catch (IOException closed) {
+            return false;
+        }
+    }
+
     @Test
     void autoTlsCreatesAndReusesACertificate() throws Exception {
         Path own = data.resolve("fixtures/client/cert.pem");
@@ -240,13 +308,13 @@ final class TlsTest extends OnBothTlsProviders {
                 "https://h:1 needs --cert-file and --key-file, or --auto-tls", https, advertised);
         assertStartFails("--key-file is missing", https, advertised, certificate);
         assertStartFails(
-                "--cert-file: " + certificates.file("none") + " does not exist",
+                "--key-file: " + certificates.file("none") + " does not exist",
                 https,
                 advertised,
                 certificate,
                 "--key-file=" + certificates.file("none"));
         assertStartFails(
-                "--cert-file: "
+                "--key-file: "
                         + certificates.file("alice.key")
                         + " is not the private key of the certificate in "
                         + certificates.file("db.crt"),
@@ -302,29 +370,5 @@ final class TlsTest extends OnBothTlsProviders {
                             "--auth-token=jwt,sign-method=HS256,priv-key="
                                     + certificates.file("eve.key")));
         }
-    }
-
-    @Test
-    void warnsAboutAllowedNamesWithoutClientCertificates() throws StartupException {
-        List<String> flags =
-                certificates.clientTlsFlags(
-                        "db", "--initial-cluster-state=new", "--client-cert-allowed-cn=ann");
-        assertThat(ConfigLoader.load(Flags.read(flags, Map.of())).warnings())
-                .containsExactly(
-                        "--client-cert-allowed-cn has no effect without --trusted-ca-file: no"
-                                + " certificate is requested from the other side");
-    }
-
-    @Test
-    void warnsAboutCertificateWithoutHttpsUrl() throws StartupException {
-        ServerConfig config =
-                ConfigLoader.load(
-                        Flags.read(
-                                List.of(
-                                        "--cert-file=" + certificates.file("db.crt"),
-                                        "--key-file=" + certificates.file("db.key")),
-                                Map.of()));
-        assertThat(config.warnings())
-                .contains("--cert-file has no effect on the non-TLS URL http://localhost:2379");
     }
 }

@@ -97,6 +97,11 @@ public final class TestMember implements AutoCloseable {
         return started;
     }
 
+    /** Starts a member with exactly these flags, without waiting until it is ready. */
+    public static TestMember launch(List<String> arguments) throws StartupException {
+        return begin(MemoryBudget.ofJvm(), arguments);
+    }
+
     /** Starts one member of three. The others never start, so there is never a leader. */
     public static TestMember startWithoutQuorum(Path directory, String... flags)
             throws StartupException, IOException {
