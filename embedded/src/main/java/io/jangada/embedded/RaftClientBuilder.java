@@ -84,7 +84,7 @@ public final class RaftClientBuilder<C, R> {
     /** Turns on TLS with managers of your own: {@link PeerTls#asks} and {@link PeerTls#trust}. */
     public RaftClientBuilder<C, R> tls(PeerTls tls) {
         Arguments.requireNonNull("tls", tls);
-        this.tls = () -> tls;
+        this.tls = TlsSource.of(tls);
         return this;
     }
 

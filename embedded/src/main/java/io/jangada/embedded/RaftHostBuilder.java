@@ -108,7 +108,7 @@ public final class RaftHostBuilder<R> {
     /** Turns on TLS with key and trust managers of your own, such as those of a key store. */
     public RaftHostBuilder<R> tls(PeerTls tls) {
         Arguments.requireNonNull("tls", tls);
-        this.tls = () -> tls;
+        this.tls = TlsSource.of(tls);
         return this;
     }
 
