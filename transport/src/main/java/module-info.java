@@ -23,5 +23,7 @@ module io.jangada.transport {
             io.jangada.embedded;
     exports io.jangada.transport.internal.socket to
             io.jangada.embedded;
+    exports io.jangada.transport.internal.text to
+            io.jangada.embedded;
     exports io.jangada.transport.wire;
 }

@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  * <pre>{@code
  * RaftHost<Long> host = RaftHost.builder(replica -> RaftNode.builder(new Counter()))
  *         .cluster("ledger").directory(directory).address("a:7000")
- *         .tls(authority, certificate, key)
+ *         .tls(authority, certificate, key).administrators("a", "b", "c")
  *         .start();
  * host.createGroup(7, List.of("a:7000", "b:7000", "c:7000")).join();
  * RaftOutcome<Long> outcome = host.group(7).propose(command).join();

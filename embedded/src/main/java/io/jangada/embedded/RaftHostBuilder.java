@@ -25,8 +25,9 @@ import java.util.concurrent.Executor;
  * Configures and starts a {@link RaftHost}. Get one from {@link RaftHost#builder}.
  *
  * <p>{@link #cluster}, {@link #directory} and {@link #address} are required. Addresses outside the
- * loopback interface need {@link #tls(Path, Path, Path) tls} or {@link #plaintext}. An invalid
- * setting causes an {@link IllegalArgumentException} that names it. A builder is not thread-safe.
+ * loopback interface need {@link #tls(Path, Path, Path) tls} and {@link #administrators}, or {@link
+ * #plaintext} and {@link #adminSecret}. An invalid setting causes an {@link
+ * IllegalArgumentException} that names it. A builder is not thread-safe.
  *
  * @param <R> the result type of the state machines
  */
@@ -114,7 +115,7 @@ public final class RaftHostBuilder<R> {
 
     /**
      * Allows connections without TLS beyond the loopback interface. Any process that reaches the
-     * port can then read, change and delete every group.
+     * port can then pose as a member, and so read and change every group.
      */
     public RaftHostBuilder<R> plaintext() {
         this.plaintext = true;
@@ -131,17 +132,32 @@ public final class RaftHostBuilder<R> {
     }
 
     /**
-     * Sets the {@linkplain RaftNodeBuilder#administrators administrators} of this host and all its
-     * groups.
+     * Names up to 1,024 {@linkplain RaftNodeBuilder#administrators administrators} of this host and
+     * all its groups, and the other hosts that it trusts. With TLS, a host that is not named may
+     * move or delete only a group of which it is a member, and may place a new replica here only if
+     * it already shares a group with this host.
+     *
+     * @param names the common name of a certificate, or the address of a host without its port
      */
-    public RaftHostBuilder<R> administrators(String... commonNames) {
-        this.administration = administration.withAdministrators(commonNames);
+    public RaftHostBuilder<R> administrators(String... names) {
+        this.administration = administration.withAdministrators(names);
+        return this;
+    }
+
+    /**
+     * Sets the file with a secret that all hosts share, which is read at the start: one word of 32
+     * to 1,024 ASCII characters. Without TLS, hosts need it to create, move and delete each other's
+     * replicas, unless they can read each other's directories. {@code jangada raft --secret-file}
+     * takes it too.
+     */
+    public RaftHostBuilder<R> adminSecret(Path file) {
+        this.administration = administration.withSharedSecret(file);
         return this;
     }
 
     /**
      * Refuses every command of {@code jangada raft}, whoever sends it. The Java API and the
-     * requests of other hosts are not affected.
+     * requests of other hosts, which need their own credential, are not affected.
      */
     public RaftHostBuilder<R> disableAdministration() {
         this.administration = administration.disabled();

@@ -7,6 +7,7 @@ import io.jangada.embedded.internal.TlsSource;
 import io.jangada.embedded.internal.admin.AdminSettings;
 import io.jangada.embedded.internal.admin.LibraryRestore;
 import io.jangada.embedded.internal.admin.RemoteAccess;
+import io.jangada.embedded.internal.admin.SecretFile;
 import io.jangada.embedded.internal.client.GroupLookup;
 import io.jangada.embedded.internal.host.Host;
 import io.jangada.embedded.internal.host.HostEnvironment;
@@ -268,8 +269,9 @@ public final class RaftNodeBuilder<R> {
     }
 
     /**
-     * Sets the common names of up to 64 certificates of the members' authority that may run {@code
-     * jangada raft} against this member. A certificate that names this member's host always may.
+     * Sets the common names of up to 1,024 certificates of the members' authority that may run
+     * {@code jangada raft} against this member. A certificate that names this member's host always
+     * may.
      */
     public RaftNodeBuilder<R> administrators(String... commonNames) {
         this.administration = administration.withAdministrators(commonNames);
@@ -462,7 +464,8 @@ public final class RaftNodeBuilder<R> {
                         settings.urls(),
                         settings.tls(),
                         clientPort,
-                        administration);
+                        administration,
+                        new SecretFile(settings.directory()));
         try {
             RaftNode<R> node =
                     start(

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.TlsSource;
+import io.jangada.embedded.internal.admin.Challenge;
 import io.jangada.embedded.internal.remote.AdminRequest;
 import io.jangada.embedded.internal.remote.AdminRow;
 import io.jangada.embedded.internal.remote.ClientRequest;
@@ -82,6 +83,7 @@ final class RemoteTlsTest extends ClusterTestBase {
         new AdminCaller(
                         PeerUrls.parse("https://" + cluster.address(1)),
                         tls(name),
+                        Challenge.prover(null),
                         TestCluster.PATIENCE,
                         ShadedPeerSockets::new)
                 .call(

@@ -7,6 +7,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.util.unit.DataSize;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** The host's properties. One that is null leaves the builder's default. */
@@ -19,6 +20,8 @@ record RaftHostProperties(
         @Nullable String listen,
         RaftNodeProperties.@Nullable PemFiles tls,
         boolean plaintext,
+        @Nullable List<String> administrators,
+        @Nullable String adminSecret,
         @Nullable Duration electionTimeout,
         @Nullable DataSize memoryBudget) {
     static final String PREFIX = "jangada.host";
@@ -42,6 +45,14 @@ record RaftHostProperties(
         if (plaintext) {
             builder.plaintext();
         }
+        set(
+                "administrators",
+                administrators,
+                names -> builder.administrators(names.toArray(String[]::new)));
+        set(
+                "admin-secret",
+                adminSecret,
+                text -> builder.adminSecret(PropertyValues.path("admin-secret", text)));
         set("election-timeout", electionTimeout, builder::electionTimeout);
         set("memory-budget", memoryBudget, size -> builder.memoryBudget(size.toBytes()));
     }

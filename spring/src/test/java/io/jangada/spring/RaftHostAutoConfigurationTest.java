@@ -72,6 +72,20 @@ class RaftHostAutoConfigurationTest {
     }
 
     @Test
+    void passesTheCredentialsOfAdministratorsToTheBuilder() {
+        configured()
+                .withPropertyValues("jangada.host.admin-secret=" + directory.resolve("none"))
+                .run(context ->
+                        assertThat(context.getStartupFailure())
+                                .hasStackTraceContaining("adminSecret: "));
+        configured()
+                .withPropertyValues("jangada.host.administrators=a,b")
+                .run(context ->
+                        assertThat(context.getStartupFailure())
+                                .hasStackTraceContaining("administrators needs mutual tls"));
+    }
+
+    @Test
     void startsNothingIfDisabled() {
         configured()
                 .withPropertyValues("jangada.host.enabled=false")

@@ -7,6 +7,8 @@ import io.jangada.embedded.BackupInfo;
 import io.jangada.embedded.BackupReport;
 import io.jangada.embedded.OfflineTools;
 import io.jangada.embedded.internal.TlsSource;
+import io.jangada.embedded.internal.admin.AdminSecret;
+import io.jangada.embedded.internal.admin.Challenge;
 import io.jangada.embedded.internal.backup.BackupWriter;
 import io.jangada.embedded.internal.remote.AdminRequest;
 import io.jangada.embedded.internal.remote.AdminRow;
@@ -78,6 +80,15 @@ final class RaftEndpoint {
             defaultValue = "${env:JANGADA_RAFT_KEY}",
             description = "Private key (PEM) for --cert (default: JANGADA_RAFT_KEY).")
     private @Nullable Path key;
+
+    @Option(
+            names = "--secret-file",
+            paramLabel = "FILE",
+            defaultValue = "${env:JANGADA_RAFT_SECRET_FILE}",
+            description =
+                    "Without TLS: a copy of the member's file admin-secret, for a caller that"
+                        + " cannot read its data directory (default: JANGADA_RAFT_SECRET_FILE).")
+    private @Nullable Path secretFile;
 
     @Option(
             names = "--timeout",
@@ -191,7 +202,12 @@ final class RaftEndpoint {
                         cluster,
                         Objects.requireNonNullElse(target, ClientRequest.NO_GROUP),
                         arguments);
-        new AdminCaller(address, tls, Duration.ofSeconds(seconds), NettyPeerSockets::new)
+        new AdminCaller(
+                        address,
+                        tls,
+                        Challenge.prover(loadSecret()),
+                        Duration.ofSeconds(seconds),
+                        NettyPeerSockets::new)
                 .call(request.encode(), responses);
     }
 
@@ -218,6 +234,21 @@ final class RaftEndpoint {
                 authority == null && certificate == null && key == null,
                 "TLS needs all of --cacert, --cert and --key");
         return null;
+    }
+
+    private @Nullable AdminSecret loadSecret() throws IOException {
+        if (secretFile == null) {
+            return null;
+        }
+        require(
+                authority == null,
+                "--secret-file is for a member without TLS, so it excludes --cacert");
+        try {
+            return AdminSecret.read(secretFile);
+        } catch (IOException unusable) {
+            throw new IOException(
+                    "--secret-file: " + ExceptionMessages.describe(unusable), unusable);
+        }
     }
 
     private static void require(boolean holds, String message) throws IOException {

@@ -118,6 +118,17 @@ final class RaftCommandTest {
     }
 
     @Test
+    void callerThatCannotReadTheDirectoryNeedsACopyOfTheSecret() throws IOException {
+        try (var _ = member(1).member(1, a).start()) {
+            Files.move(root.resolve("m1/admin-secret"), root.resolve("copy"));
+            assertThat(atA(1, "backup @stolen")).contains("m1/admin-secret", "--secret-file");
+            assertThat(root.resolve("stolen")).doesNotExist();
+            assertThat(atA(1, "status --secret-file @none")).contains("--secret-file: ", "none");
+            assertThat(atA(0, "status --secret-file @copy")).contains("cluster test\n");
+        }
+    }
+
+    @Test
     void readmitsWipedMember() throws IOException {
         try (var first = member(1).member(1, a).start()) {
             Await.until(() -> first.status().clusterVersion() == 2 && first.status().isReady());

@@ -52,7 +52,8 @@ final class HostOperator {
                         this::moveAwayFromAbsentHost,
                         this::upgrade,
                         this::restartAll,
-                        this::removeMember);
+                        this::removeMember,
+                        this::intrude);
         for (int step = 0; step < steps; step++) {
             world.hasClients = world.choice.happens(0.5);
             if (oracle.groups().size() < 2) {
@@ -340,6 +341,26 @@ final class HostOperator {
         long group = world.pick(oracle.groups());
         world.pick(oracle.hostsOf(group)).damageEntry(group);
         world.machines.forEach(SimMachine::start);
+    }
+
+    /** A host that cannot read the others' secrets tries to take a replica, and to place one. */
+    private void intrude() {
+        long group = world.pick(oracle.groups());
+        List<SimMachine> hosts = oracle.hostsOf(group);
+        SimMachine victim = world.pick(hosts);
+        SimMachine stranger = world.pick(outside(group));
+        world.count("call of a stranger");
+        stranger.isStranger = true;
+        RaftHost<Long> host = stranger.host();
+        String move =
+                world.await(stranger, host.moveReplica(group, victim.address, stranger.address));
+        String creation =
+                world.await(stranger, host.createGroup(nextGroup++, List.of(victim.address)));
+        stranger.isStranger = false;
+        require(
+                move != null && creation != null && oracle.hostsOf(group).equals(hosts),
+                "GL2",
+                stranger + " has administered " + victim + " without its secret");
     }
 
     private void removeMember() {

@@ -1,5 +1,6 @@
 package io.jangada.simtools.hosts;
 
+import io.jangada.embedded.internal.admin.SecretStore;
 import io.jangada.embedded.internal.group.HostFiles;
 import io.jangada.node.storage.Disk;
 import io.jangada.sim.chance.Choice;
@@ -19,6 +20,7 @@ final class SimHostFiles implements HostFiles, SimDisk.Faults {
     private final SimDisk catalog = newDisk();
     private final SimDisk log = newDisk();
     private final SortedMap<Long, SimDisk> members = new TreeMap<>();
+    final SimSecrets secrets;
     private long starts;
 
     boolean isFull;
@@ -26,7 +28,8 @@ final class SimHostFiles implements HostFiles, SimDisk.Faults {
     /** The process dies instead of making this many more changes; never if it is negative. */
     int changesUntilCrash = -1;
 
-    SimHostFiles(SimMachine machine) {
+    SimHostFiles(HostWorld world, SimMachine machine) {
+        this.secrets = new SimSecrets(world, machine);
         this.machine = machine;
     }
 
@@ -80,6 +83,11 @@ final class SimHostFiles implements HostFiles, SimDisk.Faults {
     @Override
     public String newLockOwner() {
         return "start " + ++starts;
+    }
+
+    @Override
+    public SecretStore secrets() {
+        return secrets;
     }
 
     @Override

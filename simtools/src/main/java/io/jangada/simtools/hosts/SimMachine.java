@@ -21,11 +21,14 @@ import java.util.Optional;
 /** A machine, whose process is a real {@link RaftHost}. */
 final class SimMachine {
     final String address;
-    SimHostFiles files = new SimHostFiles(this);
+    SimHostFiles files;
     boolean isIsolated;
 
     /** Its factory and its state machines throw. */
     boolean isBroken;
+
+    /** Its process runs as another user, and cannot read the secrets of the other machines. */
+    boolean isStranger;
 
     /** It has version 2 of the codec from its next start on. */
     boolean isUpgraded;
@@ -37,6 +40,7 @@ final class SimMachine {
     SimMachine(HostWorld world, String address) {
         this.world = world;
         this.address = address;
+        this.files = new SimHostFiles(world, this);
     }
 
     @Nullable SimProcess process() {
@@ -136,7 +140,7 @@ final class SimMachine {
     void wipe() {
         crash();
         world.trace(this + " loses its disk");
-        files = new SimHostFiles(this);
+        files = new SimHostFiles(world, this);
     }
 
     /** Ends all its troubles, and reopens the replicas that have failed meanwhile. */

@@ -46,12 +46,21 @@ final class AdminLog {
 
     /** For a call whose request is not read. {@code writer} runs the logger. */
     void onTurnedAway(AdminCallService.Caller caller, String reason, Executor writer) {
+        onTurnedAway(describe(caller), reason, writer);
+    }
+
+    /** Without TLS, {@code sender} is only what the request claims. */
+    void onHostRefused(String sender, String reason) {
+        onTurnedAway("the host " + Arguments.quote(sender), reason, Runnable::run);
+    }
+
+    private void onTurnedAway(String caller, String reason, Executor writer) {
         if (strangers.tryAcquire()) {
             long skipped = strangers.takeSuppressed();
             String line =
                     "refused an administrative call of %s: %s%s"
                             .formatted(
-                                    describe(caller),
+                                    caller,
                                     reason,
                                     skipped == 0
                                             ? ""

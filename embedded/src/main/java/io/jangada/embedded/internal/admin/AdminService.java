@@ -5,23 +5,16 @@ import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftHost;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.StopVerdict;
-import io.jangada.embedded.internal.Arguments;
-import io.jangada.embedded.internal.PeerUrls;
 import io.jangada.embedded.internal.client.ServedGroups;
 import io.jangada.embedded.internal.remote.AdminRequest;
 import io.jangada.embedded.internal.remote.AdminRow;
 import io.jangada.embedded.internal.remote.ClientRequest;
 import io.jangada.raft.Bytes;
-import io.jangada.tls.Names;
-import io.jangada.transport.PeerTls;
 import io.jangada.transport.internal.rpc.AdminCallService;
-
-import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -31,14 +24,13 @@ import java.util.function.Function;
 /**
  * Runs the commands of {@code jangada raft} through the public API, each on a thread of its own.
  */
-record AdminService(
-        ServedGroups served, @Nullable PeerTls tls, AdminSettings settings, AdminLog log)
+record AdminService(ServedGroups served, Authorizer authorizer, AdminLog log)
         implements AdminCallService.Handler {
     @Override
     public void authorize(AdminCallService.Caller caller) throws IOException {
         try {
-            requireAdministrator(caller.certificate());
-        } catch (IOException | RaftException refusal) {
+            authorizer.requireAdministrator(caller, served.groups().peerAddress());
+        } catch (Authorizer.RefusedException | RaftException refusal) {
             log.onTurnedAway(caller, String.valueOf(refusal.getMessage()), Runnable::run);
             throw refusal;
         }
@@ -47,31 +39,6 @@ record AdminService(
     @Override
     public void onOverload(AdminCallService.Caller caller, String reason) {
         log.onTurnedAway(caller, reason, Thread::startVirtualThread);
-    }
-
-    /** The holder of a certificate for this member's host can act as this member anyway. */
-    private void requireAdministrator(@Nullable X509Certificate caller) throws IOException {
-        if (!settings.enabled()) {
-            throw new IOException(
-                    "the application has switched administration off, with"
-                            + " disableAdministration()");
-        }
-        if (tls == null) {
-            return;
-        }
-        if (caller == null) {
-            throw new IOException(
-                    "administration needs mutual TLS, but this member asks for no certificate");
-        }
-        String name = Names.common(caller);
-        String own = served.groups().peerAddress();
-        if (!settings.administrators().contains(name)
-                && (own == null
-                        || !tls.proof().test(caller, PeerUrls.parse("https://" + own).host()))) {
-            throw new IOException(
-                    "the certificate of %s neither names this member's host, nor is it among the builder's administrators"
-                            .formatted(Arguments.quote(name)));
-        }
     }
 
     @Override

@@ -29,14 +29,13 @@ public final class RemoteAccess implements AutoCloseable {
             PeerUrls urls,
             @Nullable PeerTls tls,
             @Nullable ClientPortSettings port,
-            AdminSettings administration)
+            AdminSettings administration,
+            SecretStore secrets)
             throws IOException {
-        if (!administration.administrators().isEmpty() && (tls == null || !tls.mutual())) {
-            throw new IllegalArgumentException(
-                    "administrators needs mutual tls, because only a certificate names a caller");
-        }
+        AdminLog log = new AdminLog();
         this.served = new ServedGroups(cluster);
-        this.admin = new AdminService(served, tls, administration, new AdminLog());
+        this.admin =
+                new AdminService(served, new Authorizer(tls, administration, secrets, log), log);
         this.server =
                 port == null
                         ? null
@@ -52,7 +51,13 @@ public final class RemoteAccess implements AutoCloseable {
         return List.of(AdminCallService.of(admin));
     }
 
+    public Authorizer authorizer() {
+        return admin.authorizer();
+    }
+
+    /** Call it once the data directory is locked and belongs to this process. */
     public void serve(GroupLookup started) {
+        authorizer().storeSecret();
         served.serve(started);
     }
 

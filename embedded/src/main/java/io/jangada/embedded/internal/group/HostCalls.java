@@ -2,8 +2,9 @@ package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.FailureReason;
 import io.jangada.embedded.RaftException;
-import io.jangada.embedded.internal.Arguments;
 import io.jangada.embedded.internal.PeerUrls;
+import io.jangada.embedded.internal.admin.Authorizer;
+import io.jangada.embedded.internal.group.HostRequest.Envelope;
 import io.jangada.embedded.internal.group.HostRequest.Response;
 import io.jangada.embedded.internal.group.HostRequest.Step;
 import io.jangada.embedded.internal.host.HostEnvironment;
@@ -12,22 +13,27 @@ import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.embedded.internal.member.RequestGate;
 import io.jangada.node.storage.Disk;
 import io.jangada.raft.Bytes;
-import io.jangada.transport.PeerTls;
+import io.jangada.transport.Address;
 
-import org.jspecify.annotations.Nullable;
-
-import java.security.cert.X509Certificate;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Carries {@link HostRequest}s between hosts. It never blocks, and is thread-safe. */
+/**
+ * Sends {@link HostRequest}s to hosts, this one included. It never blocks, and is thread-safe.
+ *
+ * @param blocking may wait for the disk
+ */
 public record HostCalls(
         HostSettings settings,
         HostPlatform.Network network,
         RequestGate gate,
-        Function<HostRequest, CompletableFuture<Response>> local) {
+        Function<HostRequest, CompletableFuture<Response>> local,
+        Authorizer authorizer,
+        Executor blocking) {
     /** Above the sum of the timeouts within a move. A silent host fails a call much earlier. */
     private static final Duration CALL_TIMEOUT = Duration.ofMinutes(5);
 
@@ -126,37 +132,29 @@ public record HostCalls(
     }
 
     private CompletableFuture<Response> send(HostRequest request, int version) {
-        return network.ask(
-                        PeerUrls.parse(request.receiver()), request.encode(version), CALL_TIMEOUT)
+        Address receiver = PeerUrls.parse(request.receiver());
+        Bytes encoded = request.encode(version);
+        return network.ask(receiver, encoded, CALL_TIMEOUT)
+                .thenCompose(response -> {
+                    String challenge = Response.challengeOf(response);
+                    return challenge == null
+                            ? CompletableFuture.completedFuture(response)
+                            : sendWithProof(receiver, encoded, challenge);
+                })
                 .thenApply(Response::decode);
     }
 
-    /** Serves another host's request. */
-    CompletableFuture<Bytes> serve(Bytes bytes, @Nullable X509Certificate caller) {
-        return CompletableFuture.completedFuture(bytes)
-                .thenApply(HostRequest::decode)
-                .thenCompose(request -> local.apply(authorize(request, caller)))
-                .thenApply(response -> response.encode(HostRequest.versionOf(bytes)))
-                .exceptionally(failure -> Response.encodeFailure(describeFailure(failure)));
-    }
-
-    private HostRequest authorize(HostRequest request, @Nullable X509Certificate caller) {
-        PeerTls tls = settings.tls();
-        if (tls != null
-                && caller != null
-                && !tls.proof().test(caller, PeerUrls.parse(request.sender()).host())) {
-            throw RaftExceptions.of(
-                    FailureReason.INVALID,
-                    "the caller's certificate does not name the host of "
-                            + Arguments.quote(request.sender()));
-        }
-        if (!request.receiver().equals(settings.url())) {
-            throw RaftExceptions.of(
-                    FailureReason.INVALID,
-                    "it must be named by this address, not by "
-                            + Arguments.quote(PeerUrls.toAddress(request.receiver())));
-        }
-        return request;
+    private CompletableFuture<Bytes> sendWithProof(
+            Address receiver, Bytes request, String challenge) {
+        return CompletableFuture.supplyAsync(() -> authorizer.prove(challenge, request), blocking)
+                .thenCompose(proof ->
+                        network.ask(receiver, new Envelope(proof, request).encode(), CALL_TIMEOUT))
+                .thenCompose(response ->
+                        Response.challengeOf(response) == null
+                                ? CompletableFuture.completedFuture(response)
+                                // The receiver has restarted, which is worth another attempt.
+                                : CompletableFuture.failedFuture(
+                                        new IOException("its challenge has expired")));
     }
 
     /** Names this host in a failure that has happened here. */
@@ -175,6 +173,8 @@ public record HostCalls(
                                     raft.getCause());
             case GroupCatalog.ConflictException conflict ->
                     RaftExceptions.of(FailureReason.INVALID, message, false, conflict);
+            case Authorizer.RefusedException refusal ->
+                    RaftExceptions.of(FailureReason.INVALID, message, false, refusal);
             case Disk.NoSpace full ->
                     RaftExceptions.of(FailureReason.NO_SPACE, message, true, full);
             default -> RaftExceptions.of(FailureReason.STOPPED, where + failure, true, failure);

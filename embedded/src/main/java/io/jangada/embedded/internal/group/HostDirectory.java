@@ -2,6 +2,8 @@ package io.jangada.embedded.internal.group;
 
 import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.embedded.internal.LibraryRecords;
+import io.jangada.embedded.internal.admin.SecretFile;
+import io.jangada.embedded.internal.admin.SecretStore;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.node.Chance;
 import io.jangada.node.internal.sharedlog.GroupFiles;
@@ -116,6 +118,11 @@ public final class HostDirectory implements HostFiles {
                     "directory %s belongs to host %s of cluster \"%s\", not to %s of \"%s\""
                             .formatted(path, lines.get(2), lines.get(1), url, cluster));
         }
+    }
+
+    @Override
+    public SecretStore secrets() {
+        return new SecretFile(path);
     }
 
     Path catalog() {

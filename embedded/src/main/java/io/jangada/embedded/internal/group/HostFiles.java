@@ -1,5 +1,6 @@
 package io.jangada.embedded.internal.group;
 
+import io.jangada.embedded.internal.admin.SecretStore;
 import io.jangada.node.storage.Disk;
 
 import java.io.Closeable;
@@ -17,6 +18,8 @@ public interface HostFiles extends Closeable {
 
     /** Names the process in the lock of the shared log, and differs at each call. */
     String newLockOwner();
+
+    SecretStore secrets();
 
     Disk openCatalog() throws IOException;
 

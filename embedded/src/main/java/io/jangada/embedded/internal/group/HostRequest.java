@@ -7,6 +7,8 @@ import io.jangada.embedded.internal.member.RaftExceptions;
 import io.jangada.node.internal.codec.CodecSupport;
 import io.jangada.raft.Bytes;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.util.List;
 
@@ -48,14 +50,23 @@ public record HostRequest(
          */
         LIST,
         /** Moves the member on {@code from}, if there is one, to the first target that fits. */
-        RELOCATE;
+        RELOCATE,
+        /** Succeeds only if the entry's member is the receiver's, and has lost writes. */
+        CONFIRM_LOST_WRITES;
 
         boolean isInFirstVersion() {
-            return this != CONFIRM_REMOVAL && this != LIST && this != RELOCATE;
+            return this != CONFIRM_REMOVAL
+                    && this != LIST
+                    && this != RELOCATE
+                    && this != CONFIRM_LOST_WRITES;
         }
 
         boolean changesNothing() {
-            return this == DESCRIBE || this == CHECK || this == CONFIRM_REMOVAL || this == LIST;
+            return this == DESCRIBE
+                    || this == CHECK
+                    || this == CONFIRM_REMOVAL
+                    || this == LIST
+                    || this == CONFIRM_LOST_WRITES;
         }
     }
 
@@ -101,6 +112,22 @@ public record HostRequest(
                     String.valueOf(failure.getMessage()));
         }
 
+        /** A host of 0.7.0 ignores the challenge, and reports the message. */
+        static Bytes encodeChallenge(String message, String challenge) {
+            return encodeFields(
+                    FIRST_VERSION, FailureReason.INVALID.name(), "false", challenge, message);
+        }
+
+        /** Returns the challenge in a response, or null if it has none. */
+        static @Nullable String challengeOf(Bytes bytes) {
+            try {
+                String[] fields = decodeFields(bytes, 4);
+                return fields[1].equals("OK") || fields[3].isEmpty() ? null : fields[3];
+            } catch (IOException malformed) {
+                throw RaftExceptions.asUnknown(unreadable(malformed));
+            }
+        }
+
         /** Throws the {@link RaftException} of a step that has failed. */
         static Response decode(Bytes bytes) {
             try {
@@ -129,6 +156,22 @@ public record HostRequest(
             } catch (IOException | IllegalArgumentException malformed) {
                 throw RaftExceptions.asUnknown(unreadable(malformed));
             }
+        }
+    }
+
+    /** An encoded request, and the answer to its receiver's challenge if there has been one. */
+    record Envelope(@Nullable String proof, Bytes request) {
+        private static final String PROOF = "proof ";
+
+        Bytes encode() {
+            return proof == null ? request : Bytes.utf8(PROOF + proof + "\n" + request.text());
+        }
+
+        static Envelope decode(Bytes bytes) {
+            String[] parts = bytes.text().split("\n", 2);
+            return parts.length == 2 && parts[0].startsWith(PROOF)
+                    ? new Envelope(parts[0].substring(PROOF.length()), Bytes.utf8(parts[1]))
+                    : new Envelope(null, bytes);
         }
     }
 

@@ -3,6 +3,7 @@ package io.jangada.embedded.internal.group;
 import io.jangada.embedded.internal.group.HostRequest.Response;
 import io.jangada.embedded.internal.group.HostRequest.Step;
 
+import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,14 @@ final class HostRequestExecutor {
     /** The last unfinished move of each group. */
     private final Map<Long, CompletableFuture<Void>> moves = new ConcurrentHashMap<>();
 
+    /** Refuses a request. It runs in the group's step, so the replica cannot change after it. */
+    @FunctionalInterface
+    interface Guard {
+        Guard NONE = () -> {};
+
+        void check() throws IOException;
+    }
+
     HostRequestExecutor(
             HostCalls calls,
             HostedReplicas<?> replicas,
@@ -31,13 +40,18 @@ final class HostRequestExecutor {
         this.blocking = blocking;
     }
 
-    CompletableFuture<Response> execute(HostRequest request) {
+    CompletableFuture<Response> execute(HostRequest request, Guard guard) {
         if (request.step() == Step.LIST) {
             return CompletableFuture.supplyAsync(
                     () -> Response.ofListing(HostCensus.list(replicas, request.from())), blocking);
         }
         long group = request.entry().group();
-        return replicas.submit(group, () -> replicas.execute(request))
+        return replicas.submit(
+                        group,
+                        () -> {
+                            guard.check();
+                            return replicas.execute(request);
+                        })
                 .thenCompose(own -> awaitGroup(request, own.entry()).thenApply(none -> own));
     }
 
@@ -45,13 +59,14 @@ final class HostRequestExecutor {
     private CompletableFuture<Void> awaitGroup(HostRequest request, CatalogEntry own) {
         return switch (request.step()) {
             case AWAIT_READY -> replicas.require(own.group()).awaitReady();
-            case READMIT -> readmissions.grant(replicas.require(own.group()), own, request.entry());
+            case READMIT -> readmissions.grant(replicas.require(own.group()), own, request);
             case CONFIRM_REMOVAL ->
                     StaleReplicaCheck.confirmRemoval(
                             replicas.require(own.group()), own, request.entry());
             case MOVE -> inTurn(own.group(), moveOf(request, own)::run);
             case RELOCATE -> inTurn(own.group(), moveOf(request, own)::relocate);
-            case DESCRIBE, CHECK, RESERVE, START, REMOVE, DELETE, LIST -> CompletableFuture.allOf();
+            case DESCRIBE, CHECK, RESERVE, START, REMOVE, DELETE, LIST, CONFIRM_LOST_WRITES ->
+                    CompletableFuture.allOf();
         };
     }
 

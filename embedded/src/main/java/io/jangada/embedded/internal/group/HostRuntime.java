@@ -47,6 +47,7 @@ public final class HostRuntime<R> {
     private final HostPlatform.Network network;
     private final HostStorage storage;
     private final HostRequestExecutor requests;
+    private final HostService service;
     private final StaleReplicaCheck staleReplicas;
     private final HostEnvironment environment;
     private final HostLeadership leadership = new HostLeadership();
@@ -55,7 +56,7 @@ public final class HostRuntime<R> {
     private final ArrayDeque<Closeable> resources;
 
     /** Holds back other hosts' requests while a replica could pass for missing or failed. */
-    private final CompletableFuture<HostCalls> serving = new CompletableFuture<>();
+    private final CompletableFuture<HostService> serving = new CompletableFuture<>();
 
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -81,7 +82,7 @@ public final class HostRuntime<R> {
         StartupPacer pacer =
                 new StartupPacer(
                         storage.log(), leadership, gate, settings.electionTimeout(), replicas);
-        replicas.openAll(threads.startup(), () -> serving.complete(calls));
+        replicas.openAll(threads.startup(), () -> serving.complete(service));
         pacer.onOpened();
         staleReplicas.start();
         LOG.log(
@@ -109,7 +110,8 @@ public final class HostRuntime<R> {
                         settings.urls(),
                         settings.tls(),
                         settings.clientPort(),
-                        settings.administration());
+                        settings.administration(),
+                        files.secrets());
         resources.push(remote::close);
         threads = platform.newThreads(settings);
         resources.push(threads.closer());
@@ -135,13 +137,16 @@ public final class HostRuntime<R> {
                         callbacks,
                         leadership,
                         new GroupLogs(environment.clock()));
-        calls = new HostCalls(settings, network, gate, this::execute);
+        calls =
+                new HostCalls(
+                        settings, network, gate, this::execute, remote.authorizer(), lifecycle);
         ReplicaReadmissions readmissions =
                 new ReplicaReadmissions(storage, calls, opener, lifecycle);
         replicas =
                 new HostedReplicas<>(
                         storage, opener, new GroupTasks(lifecycle), gate, readmissions);
         requests = new HostRequestExecutor(calls, replicas, readmissions, lifecycle);
+        service = new HostService(calls, requests, replicas, remote.authorizer());
         staleReplicas = new StaleReplicaCheck(calls, replicas, lifecycle);
         tools = new ReplicaTools<>(storage, opener, replicas);
         backups = new HostBackup<>(calls, tools, callbacks, lifecycle);
@@ -170,7 +175,7 @@ public final class HostRuntime<R> {
     }
 
     private CompletableFuture<Response> execute(HostRequest request) {
-        return requests.execute(request);
+        return requests.execute(request, HostRequestExecutor.Guard.NONE);
     }
 
     public HostStatus status() {

@@ -146,6 +146,7 @@ public final class HostedReplicas<R> {
         long group = entry.group();
         switch (step) {
             case DESCRIBE, AWAIT_READY, READMIT, MOVE, CONFIRM_REMOVAL, LIST, RELOCATE -> {}
+            case CONFIRM_LOST_WRITES -> readmissions.confirmLostWrites(entry);
             case CHECK -> check(entry);
             case RESERVE -> {
                 check(entry);
@@ -228,7 +229,7 @@ public final class HostedReplicas<R> {
         }
     }
 
-    private CatalogEntry describe(long group) {
+    CatalogEntry describe(long group) {
         return withLatestMembers(catalog.get(group));
     }
 

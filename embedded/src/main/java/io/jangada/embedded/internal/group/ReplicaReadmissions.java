@@ -1,15 +1,19 @@
 package io.jangada.embedded.internal.group;
 
+import io.jangada.embedded.FailureReason;
+import io.jangada.embedded.RaftException;
 import io.jangada.embedded.RaftNode;
 import io.jangada.embedded.internal.host.RetryLoop;
 import io.jangada.embedded.internal.member.Memberships;
 import io.jangada.embedded.internal.member.RunningMember;
 import io.jangada.node.internal.sharedlog.LostWrites;
+import io.jangada.transport.Addresses;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -42,17 +46,44 @@ final class ReplicaReadmissions {
         this.window = new TaskWindow(REQUESTS_MAX, executor);
     }
 
-    /** The asked host's side. A late request must not re-admit a member of a namesake. */
-    CompletableFuture<Void> grant(RaftNode<?> node, CatalogEntry own, CatalogEntry refused) {
+    /**
+     * The asked host's side. A late request must not re-admit a member of a namesake. The request
+     * needs no credential, because the member's own host has to confirm it.
+     */
+    CompletableFuture<Void> grant(RaftNode<?> node, CatalogEntry own, HostRequest request) {
+        CatalogEntry refused = request.entry();
         if (!own.isOf(refused.record().clusterId())) {
             throw GroupCoordinator.invalid(own.group(), "has another history on this host");
         }
         long member = refused.record().memberId().value();
+        Addresses members = Memberships.addressesOf(node.node().members());
+        if (ReplicaMove.memberAt(members, request.sender()) != member) {
+            throw GroupCoordinator.invalid(
+                    own.group(), "has no member " + member + " on the calling host");
+        }
         String event =
                 "re-admitted member %d, which may have lost writes to damage in its host's shared log"
                         .formatted(member);
-        return node.readmitMember(member)
-                .thenAccept(members -> opener.log(own.group()).log(Level.WARNING, event));
+        return calls.call(request.sender(), HostRequest.Step.CONFIRM_LOST_WRITES, refused)
+                .exceptionally(thrown -> {
+                    // A host of 0.7.0 lacks the step, and its replica must still recover.
+                    if (RetryLoop.unwrap(thrown) instanceof RaftException raft
+                            && raft.reason() == FailureReason.UNSUPPORTED) {
+                        return HostRequest.Response.absent(own.group());
+                    }
+                    throw new CompletionException(RetryLoop.unwrap(thrown));
+                })
+                .thenCompose(confirmed -> node.readmitMember(member))
+                .thenAccept(changed -> opener.log(own.group()).log(Level.WARNING, event));
+    }
+
+    /** The side of the member's own host. It may read the disk. */
+    void confirmLostWrites(CatalogEntry asked) {
+        long group = asked.group();
+        if (!storage.catalog().get(group).isSameMember(asked)
+                || !storage.files().hasMemberFile(group, LostWrites.FILE)) {
+            throw GroupCoordinator.invalid(group, "has not asked to be re-admitted");
+        }
     }
 
     void onOpened(long group, RaftNode<?> node) {

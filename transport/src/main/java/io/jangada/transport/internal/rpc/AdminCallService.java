@@ -39,8 +39,21 @@ public final class AdminCallService {
 
     private static final long STALL_SECONDS = 60;
 
-    /** Who has made a call. The certificate is null without mutual TLS. */
-    public record Caller(@Nullable X509Certificate certificate, @Nullable SocketAddress address) {}
+    static final String CHALLENGE_TRAILER = "jangada-challenge";
+    static final String PROOF_HEADER = "jangada-proof";
+
+    /**
+     * Who has made a call.
+     *
+     * @param certificate null without mutual TLS
+     * @param localAddress this member's end of the connection
+     * @param proof the caller's answer to a {@link ChallengeException}
+     */
+    public record Caller(
+            @Nullable X509Certificate certificate,
+            @Nullable SocketAddress address,
+            @Nullable SocketAddress localAddress,
+            @Nullable String proof) {}
 
     /** The caller receives the message of an exception. */
     public interface Handler {
@@ -70,43 +83,52 @@ public final class AdminCallService {
     public static ServerServiceDefinition of(Handler handler) {
         AdminCallService service = new AdminCallService(handler);
         return ServerServiceDefinition.builder(SERVICE)
-                .addMethod(METHOD, (call, headers) -> service.start(call))
+                .addMethod(METHOD, (call, headers) -> service.start(call, headers))
                 .build();
     }
 
-    private ServerCall.Listener<Bytes> start(ServerCall<Bytes, Bytes> call) {
+    private ServerCall.Listener<Bytes> start(ServerCall<Bytes, Bytes> call, Metadata headers) {
+        Caller caller = callerOf(call, headers);
         if (!freeCalls.tryAcquire()) {
             String reason = CALLS_MAX + " administrative commands are running; try again later";
-            handler.onOverload(callerOf(call), reason);
+            handler.onOverload(caller, reason);
             call.close(Status.RESOURCE_EXHAUSTED.withDescription(reason), new Metadata());
             return new ServerCall.Listener<>() {};
         }
-        InboundCall inbound = new InboundCall(call);
+        InboundCall inbound = new InboundCall(call, caller);
         inbound.thread.start();
         return inbound;
     }
 
-    private static Caller callerOf(ServerCall<Bytes, Bytes> call) {
+    private static Caller callerOf(ServerCall<Bytes, Bytes> call, Metadata headers) {
         return new Caller(
                 GrpcServer.callerCertificate(call),
-                call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+                call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+                call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
+                headers.get(key(PROOF_HEADER)));
+    }
+
+    private static Metadata.Key<String> key(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
     }
 
     private final class InboundCall extends ServerCall.Listener<Bytes> {
         private final ServerCall<Bytes, Bytes> call;
+        private final Caller caller;
         private final CompletableFuture<Bytes> request = new CompletableFuture<>();
         private final Semaphore ready = new Semaphore(0);
         private final Thread thread =
                 Thread.ofPlatform().name("jangada-admin").daemon().unstarted(this::run);
 
-        InboundCall(ServerCall<Bytes, Bytes> call) {
+        InboundCall(ServerCall<Bytes, Bytes> call, Caller caller) {
+            this.caller = caller;
             this.call = call;
         }
 
         private void run() {
             Status status = Status.PERMISSION_DENIED;
+            Metadata trailers = new Metadata();
             try {
-                Caller caller = callerOf(call);
                 handler.authorize(caller);
                 status = Status.ABORTED;
                 call.request(1);
@@ -118,6 +140,9 @@ public final class AdminCallService {
                     | ExecutionException
                     | TimeoutException
                     | RuntimeException failure) {
+                if (failure instanceof ChallengeException challenged) {
+                    trailers.put(key(CHALLENGE_TRAILER), challenged.challenge());
+                }
                 status =
                         status.withDescription(
                                 RateLimitedLog.sanitize(
@@ -126,7 +151,7 @@ public final class AdminCallService {
             } finally {
                 freeCalls.release();
                 if (!call.isCancelled()) {
-                    call.close(status, new Metadata());
+                    call.close(status, trailers);
                 }
             }
         }

@@ -7,6 +7,7 @@ import io.jangada.transport.internal.socket.HostResolver;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.util.Objects;
 
 /** A call that has ended without its response. */
@@ -15,10 +16,14 @@ public final class CallFailure extends IOException {
 
     private final Status.Code code;
     private final boolean mayHaveRun;
+    private final boolean unconnected;
 
     CallFailure(Address address, Status status, boolean refused) {
         super(RateLimitedLog.sanitize(address + ": " + describe(address, status)));
         this.code = status.getCode();
+        this.unconnected =
+                status.getCause() instanceof ConnectException
+                        || status.getCause() instanceof NoRouteToHostException;
         this.mayHaveRun =
                 !refused
                         && code != Status.Code.UNIMPLEMENTED
@@ -30,6 +35,7 @@ public final class CallFailure extends IOException {
     CallFailure(CallFailure earlier) {
         super(earlier.getMessage());
         this.code = earlier.code;
+        this.unconnected = earlier.unconnected;
         this.mayHaveRun = false;
     }
 
@@ -62,6 +68,11 @@ public final class CallFailure extends IOException {
             root = root.getCause();
         }
         return Objects.requireNonNullElse(root.getMessage(), root.toString());
+    }
+
+    /** Whether no connection came about. */
+    boolean isUnconnected() {
+        return unconnected;
     }
 
     public Status.Code code() {

@@ -70,7 +70,8 @@ final class AdminCallServiceTest {
             }
             Await.until(() -> handler.running.get() == AdminCallService.CALLS_MAX);
             AdminCaller ninth =
-                    new AdminCaller(address, null, Await.TIMEOUT, ShadedPeerSockets::new);
+                    new AdminCaller(
+                            address, null, (_, _) -> "", Await.TIMEOUT, ShadedPeerSockets::new);
             assertThatIOException()
                     .isThrownBy(() -> ninth.call(Bytes.EMPTY, _ -> {}))
                     .withMessageContaining("8 administrative commands are running");
