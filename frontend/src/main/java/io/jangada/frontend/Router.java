@@ -9,12 +9,18 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
 
 /**
- * Passes each request to the handler of its path. A route that ends in {@code /*} covers all paths
- * below one top-level folder.
+ * Passes each request that the guard admits to the handler of its path. A route that ends in {@code
+ * /*} covers all paths below one top-level folder.
  */
-public record Router(Map<String, RouteHandler> routes) implements HttpHandler {
+public record Router(BrowserGuard guard, Map<String, RouteHandler> routes) implements HttpHandler {
     @Override
     public void handle(HttpExchange exchange) {
+        BrowserGuard.Refusal refusal = guard.check(RequestSender.of(exchange));
+        if (refusal != null) {
+            exchange.addResponseHeader("cross-origin-resource-policy", "same-origin");
+            exchange.respond(refusal.status(), HttpExchange.TEXT, refusal.text());
+            return;
+        }
         RequestTarget target = RequestTarget.parse(exchange.target());
         if (target == null) {
             exchange.respond(

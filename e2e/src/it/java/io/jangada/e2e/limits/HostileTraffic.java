@@ -36,7 +36,7 @@ enum HostileTraffic {
         @Override
         byte[] firstBytes(int number) {
             return switch (number % 3) {
-                case 0 -> text("POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nX: ");
+                case 0 -> text("POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nX: ");
                 case 1 -> put("Content-Length: 99999", "");
                 default -> Http2Bytes.call(new byte[] {0, 0, 1, 0, 0});
             };
@@ -74,7 +74,7 @@ enum HostileTraffic {
                         case 1 -> "{\"a\":" + "[".repeat(1_000_000);
                         default -> "{}".repeat(500_000);
                     };
-            String head = "POST /v3/kv/txn HTTP/1.1\r\nHost: a\r\nContent-Length: ";
+            String head = "POST /v3/kv/txn HTTP/1.1\r\nHost: localhost\r\nContent-Length: ";
             return text(head + body.length() + "\r\n\r\n" + body);
         }
     },
@@ -164,7 +164,7 @@ enum HostileTraffic {
 
     /** Returns an HTTP/1.1 put with this header and body. */
     private static byte[] put(String header, String body) {
-        return text("POST /v3/kv/put HTTP/1.1\r\nHost: a\r\n" + header + "\r\n\r\n" + body);
+        return text("POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\n" + header + "\r\n\r\n" + body);
     }
 
     /** Starts against {@code endpoint}. The held connections are open when this returns. */

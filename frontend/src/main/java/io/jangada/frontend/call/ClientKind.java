@@ -15,17 +15,29 @@ public enum ClientKind {
 
     /** Jangada's client knows the error's text, and chooses its endpoints itself. */
     JANGADA,
+    /** Patroni uses the JSON gateway, and leaves a member only after a timeout. */
+    PATRONI,
     /** The rest leave an error to the application. */
     OTHER;
 
     /** Whether the client repeats a refused call, and resumes a watch, on another endpoint. */
     public boolean failsOver() {
-        return this != OTHER;
+        return this != OTHER && this != PATRONI;
     }
 
     /** Whether gRPC chooses the client's endpoint, so that only a GOAWAY makes it prefer others. */
     public boolean isBalancedByGrpc() {
         return this == GO || this == JETCD;
+    }
+
+    /** Recognizes the sender of a JSON request. */
+    static ClientKind ofJson(HttpExchange exchange) {
+        String agent = exchange.header("user-agent");
+        return agent != null
+                        && agent.startsWith("Patroni/")
+                        && exchange.jsonTransport().equals("json")
+                ? PATRONI
+                : OTHER;
     }
 
     /** Recognizes the sender of a gRPC request. */

@@ -58,7 +58,7 @@ abstract class ExchangeCallContext extends CallContext {
     public final ClientKind clientKind() {
         ClientKind kind = clientKind;
         if (kind == null) {
-            kind = isJson() ? ClientKind.OTHER : ClientKind.of(exchange);
+            kind = isJson() ? ClientKind.ofJson(exchange) : ClientKind.of(exchange);
             clientKind = kind;
         }
         return kind;

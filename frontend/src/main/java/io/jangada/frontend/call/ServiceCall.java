@@ -15,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /**
  * One gRPC or JSON call, from its headers to its status. Its method's checks see it first, and then
@@ -62,6 +63,9 @@ public abstract class ServiceCall extends ExchangeCallContext implements Respons
     private @Nullable Runnable onCancel;
     private @Nullable Future<?> deadlineTimer;
     private long deadlineNanos;
+
+    /** Null unless the call can outlast its login. */
+    private volatile @Nullable Supplier<@Nullable Status> revocation;
 
     protected ServiceCall(HttpExchange exchange, ServiceMethod method) {
         super(exchange);
@@ -215,6 +219,25 @@ public abstract class ServiceCall extends ExchangeCallContext implements Respons
         Objects.requireNonNull(stream).setSource(pacer);
     }
 
+    /**
+     * Lets the call respond only while {@code check} returns null. Its status then ends the call.
+     *
+     * @param check runs before each response, on any thread
+     */
+    public final void revokeWhen(Supplier<@Nullable Status> check) {
+        revocation = check;
+        abortIfRevoked();
+    }
+
+    /** Runs the check of {@link #revokeWhen} now. Thread-safe. */
+    public final void abortIfRevoked() {
+        Supplier<@Nullable Status> check = revocation;
+        Status status = check == null ? null : check.get();
+        if (status != null) {
+            abort(status);
+        }
+    }
+
     /** Ends the checks. The service starts at once, or when its single request is complete. */
     public final void serve() {
         admitted = true;
@@ -315,6 +338,7 @@ public abstract class ServiceCall extends ExchangeCallContext implements Respons
 
     @Override
     public final void onNext(Object message) {
+        abortIfRevoked();
         if (isClosed()) {
             StreamedMessage.drop(message);
             return;

@@ -4,6 +4,7 @@ import io.jangada.frontend.memory.CallMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -176,6 +177,11 @@ public abstract sealed class HttpExchange permits Http1Exchange, Http2Exchange {
     /** Returns the loopback address for a client on a Unix domain socket. */
     public final InetAddress clientAddress() {
         return connection.address;
+    }
+
+    /** Returns the port that has accepted the connection. */
+    public final @Nullable Channel listener() {
+        return connection.channel.parent();
     }
 
     /** Returns null if the connection does not use TLS. */

@@ -3,7 +3,6 @@ package io.jangada.server.config;
 import io.jangada.transport.Address;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -16,6 +15,7 @@ import java.util.TreeSet;
  * @param consoleCertificateLogin whether the console accepts a client certificate as a login
  * @param allowedOrigins the origins of {@code --cors}; {@code *} allows all
  * @param allowedHosts the host names of {@code --host-whitelist}; {@code *} allows all
+ * @param patroniDiscovery whether Patroni gets the members' client URLs without a login
  */
 public record HttpConfig(
         List<MemberUrl> urls,
@@ -23,15 +23,13 @@ public record HttpConfig(
         boolean consoleEnabled,
         boolean consoleCertificateLogin,
         Set<String> allowedOrigins,
-        Set<String> allowedHosts) {
+        Set<String> allowedHosts,
+        boolean patroniDiscovery) {
     static HttpConfig of(Flags flags) throws StartupException {
         Set<String> origins = new TreeSet<>();
         for (String origin : flags.list(ServerFlags.CORS)) {
             checkOrigin(origin);
-            // Browsers send the scheme in lower case.
-            int colon = Math.max(0, origin.indexOf(':'));
-            origins.add(
-                    origin.substring(0, colon).toLowerCase(Locale.ROOT) + origin.substring(colon));
+            origins.add(origin);
         }
         return new HttpConfig(
                 flags.get(ServerFlags.LISTEN_CLIENT_HTTP_URLS),
@@ -39,7 +37,8 @@ public record HttpConfig(
                 flags.get(ServerFlags.ENABLE_CONSOLE),
                 flags.get(ServerFlags.CONSOLE_CERT_LOGIN),
                 origins,
-                new TreeSet<>(List.of(flags.get(ServerFlags.HOST_WHITELIST).split(","))));
+                new TreeSet<>(flags.list(ServerFlags.HOST_WHITELIST)),
+                !flags.isSet(ServerFlags.STATUS_REQUIRES_LOGIN));
     }
 
     /** Browsers send an origin without a trailing slash, so one with a slash would never match. */

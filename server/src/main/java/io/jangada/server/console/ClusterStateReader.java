@@ -14,6 +14,7 @@ import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.Services;
 import io.jangada.server.etcd.rpc.RequestExecutor;
+import io.jangada.server.etcd.state.ConsoleSessions;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.metrics.DurationHistogram;
@@ -45,6 +46,7 @@ public final class ClusterStateReader {
      *
      * @param names returns a member's name, or an empty string
      * @param auth supplies the current users and roles
+     * @param sessions the logins that this console has taken
      * @param refusedPeers supplies the members whose data directories this one refuses
      */
     public record Sources(
@@ -53,6 +55,7 @@ public final class ClusterStateReader {
             DurationHistogram fsyncLatency,
             Function<ServerId, String> names,
             Supplier<AuthStore> auth,
+            ConsoleSessions sessions,
             Supplier<Set<ServerId>> refusedPeers) {}
 
     ClusterStateReader(Sources sources, Services services, boolean gatewayEnabled) {

@@ -24,10 +24,12 @@ import java.util.function.BiConsumer;
  * logins, permissions and rate limits apply.
  */
 public final class ConsoleApi {
+    private static final String LOGIN = "auth/authenticate";
+
     /** The calls that are the JSON gateway's own, by their paths below {@code /v3/}. */
     static final List<String> GATEWAY_CALLS =
             List.of(
-                    "auth/authenticate",
+                    LOGIN,
                     "keys/list",
                     "keys/usage",
                     "kv/range",
@@ -73,19 +75,22 @@ public final class ConsoleApi {
         ClusterStateReader state = new ClusterStateReader(sources, services, gatewayEnabled);
         methods.put(
                 ConsoleRoutes.API_PATH + "state", services.guard(ownCall("state", state::read)));
+        for (String call : gatewayEnabled ? GATEWAY_CALLS : List.of(LOGIN)) {
+            methods.put(
+                    ConsoleRoutes.API_PATH + call,
+                    Objects.requireNonNull(gateway.methodAt("/v3/" + call), call));
+        }
         if (gatewayEnabled) {
             KeyPager pager = new KeyPager(services.executor());
             methods.put(
                     ConsoleRoutes.API_PATH + "keys", services.guard(ownCall("keys", pager::read)));
-            for (String call : GATEWAY_CALLS) {
-                methods.put(
-                        ConsoleRoutes.API_PATH + call,
-                        Objects.requireNonNull(gateway.methodAt("/v3/" + call), call));
-            }
             GRPC_CALLS.forEach((call, method) ->
                     methods.put(ConsoleRoutes.API_PATH + call, find(services, method)));
         }
-        return new ConsoleRoutes(gateway.forPaths(methods, certificateLogin));
+        return new ConsoleRoutes(
+                gateway.forPaths(methods, certificateLogin),
+                sources.sessions(),
+                services.executor().replica().self());
     }
 
     private static ServiceMethod find(Services services, MethodDescriptor<?, ?> method) {

@@ -3,7 +3,9 @@ package io.jangada.server.etcd;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.call.ServiceMethod;
+import io.jangada.frontend.http.HttpExchange;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.auth.Caller;
 import io.jangada.server.audit.AuditLog;
 import io.jangada.server.audit.CallAudit;
 import io.jangada.server.config.SecurityConfig;
@@ -82,6 +84,7 @@ public final class Services {
                                 security.statusRequiresLogin(),
                                 replica::hasCaughtUp),
                         new UserRateLimiter(auth, config.userRate(), System::nanoTime),
+                        config.http().patroniDiscovery(),
                         call -> CallActivity.count(activity, call));
         methods = all.stream().map(this::guard).toList();
     }
@@ -130,6 +133,11 @@ public final class Services {
     /** Returns the metrics of all calls. */
     public GrpcMetrics callCounter() {
         return callCounter;
+    }
+
+    /** See {@link CallChecks#admitToStatus}. */
+    public Caller admitToStatus(HttpExchange exchange) {
+        return checks.admitToStatus(exchange);
     }
 
     /** See {@link CallChecks#reviewOpenCalls}. */

@@ -1,7 +1,7 @@
 package io.jangada.server.member;
 
+import io.jangada.frontend.BrowserGuard;
 import io.jangada.frontend.ClientFrontend;
-import io.jangada.frontend.CorsPolicy;
 import io.jangada.frontend.Router;
 import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.frontend.call.ServiceMethod;
@@ -31,8 +31,11 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What a member serves on which client URL. gRPC and plain HTTP share the client URLs, unless HTTP
@@ -59,14 +62,16 @@ final class ClientRoutes {
                                 config.http().gatewayEnabled(),
                                 config.http().consoleCertificateLogin())
                         : null;
-        Router http = plainHttpRoutes(config.http(), gateway, healthEndpoints, console);
+        // As in etcd, the flag's list is binding for all callers of the client URLs.
+        BrowserGuard guard = browserGuard(config, !config.http().allowedHosts().isEmpty());
+        Router http = plainHttpRoutes(config.http(), guard, gateway, healthEndpoints, console);
         List<MemberUrl> httpUrls = config.http().urls();
         GrpcHandler grpc =
                 new GrpcHandler(
                         services.methods(),
                         config.receiveBytesMax(),
                         admission,
-                        httpUrls.isEmpty() ? http : new Router(Map.of()));
+                        httpUrls.isEmpty() ? http : new Router(guard, Map.of()));
         ServerReadiness readiness = services.executor().replica().readiness();
         ConnectionSteering steering =
                 new ConnectionSteering(readiness::turnsClientsAway, readiness::isStarting);
@@ -101,13 +106,28 @@ final class ClientRoutes {
                     config,
                     "listen-metrics-urls",
                     config.listenMetricsUrls(),
-                    new Router(healthEndpoints),
+                    new Router(browserGuard(config, false), healthEndpoints),
                     ConnectionSteering.NONE);
         } catch (StartupException refused) {
             frontend.close();
             throw refused;
         }
         return frontend;
+    }
+
+    /** Returns a guard that knows the hosts of all the member's URLs. */
+    static BrowserGuard browserGuard(ServerConfig config, boolean refusesAllForeignHosts) {
+        Set<String> hosts = new HashSet<>(config.http().allowedHosts());
+        Stream.of(
+                        config.listenClientUrls(),
+                        config.advertiseClientUrls(),
+                        config.http().urls(),
+                        config.listenMetricsUrls(),
+                        config.listenPeerUrls(),
+                        config.advertisePeerUrls())
+                .flatMap(List::stream)
+                .forEach(url -> hosts.add(url.address().host()));
+        return new BrowserGuard(config.http().allowedOrigins(), hosts, refusesAllForeignHosts);
     }
 
     /** Returns the name of the method at a path of gRPC, of the gateway or of the console. */
@@ -124,11 +144,10 @@ final class ClientRoutes {
         return method == null ? null : method.name();
     }
 
-    /**
-     * Returns the health endpoints and the JSON gateway behind the CORS policy, and the console.
-     */
+    /** Returns the health endpoints and the JSON gateway with CORS, and the console without it. */
     private static Router plainHttpRoutes(
             HttpConfig settings,
+            BrowserGuard guard,
             JsonGateway gateway,
             Map<String, RouteHandler> healthEndpoints,
             @Nullable RouteHandler console) {
@@ -140,13 +159,12 @@ final class ClientRoutes {
         }
         // The root has no content, but load balancers send OPTIONS to it as a health check.
         routes.put("/", (exchange, _) -> exchange.respond(HttpResponseStatus.NOT_FOUND));
-        CorsPolicy cors = new CorsPolicy(settings.allowedOrigins(), settings.allowedHosts());
-        routes.replaceAll((_, route) -> cors.decorate(route));
+        routes.replaceAll((_, route) -> guard.withCors(route));
         if (console != null) {
-            routes.put(ConsoleRoutes.PATH, cors.restrictHosts(console));
-            routes.put(ConsoleRoutes.PATH + "/*", cors.restrictHosts(console));
+            routes.put(ConsoleRoutes.PATH, console);
+            routes.put(ConsoleRoutes.PATH + "/*", console);
         }
-        return new Router(routes);
+        return new Router(guard, routes);
     }
 
     private static void serve(

@@ -18,6 +18,7 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Readiness;
 import io.jangada.node.Stop;
 import io.jangada.server.audit.AuditLog;
+import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.console.ClusterStateReader;
@@ -63,6 +64,7 @@ import io.jangada.server.monitor.StandbyMetrics;
 import io.jangada.server.monitor.StoreMetrics;
 import io.jangada.server.tracing.Tracing;
 import io.jangada.standby.source.Source;
+import io.jangada.tls.Tls;
 import io.jangada.transport.GrpcTransport;
 
 import org.jspecify.annotations.Nullable;
@@ -134,7 +136,6 @@ final class MemberServices implements AutoCloseable {
                         host,
                         replica.readiness()::current,
                         peerReports::askProgress);
-        StopAdvisor stopAdvisor = new StopAdvisor(stopCheck, replica.memberView());
         StandbyLeaderCalls standbyLeader = new StandbyLeaderCalls(replica, transport::ask);
         transport.setRequestHandler(
                 stopCheck.answerBefore(
@@ -144,16 +145,21 @@ final class MemberServices implements AutoCloseable {
                                         standbyLeader.answerBefore(
                                                 leaseRenewals::handlePeerRequest)))));
         tracing = config.tracing() == null ? null : new Tracing(config.tracing());
-        services = services(config, host, timeout, stopAdvisor, standbyLeader);
+        services = services(config, host, timeout, stopCheck, standbyLeader);
         backup = ContinuousBackup.of(config, host, state, replica, () -> ready);
         DurationHistogram walWriteLatency = measureWalWrites(replica.node());
         AdmissionController admission = new AdmissionController(replica.readiness()::isOverloaded);
         state.machine.readLingerFrom(admission::lingerNanos);
         PeerMetrics peers = new PeerMetrics(replica.self(), transport, heartbeats);
         MemberMetrics metrics = metrics(config, admission, walWriteLatency, peers);
+        Tls clientTls = config.security().clients();
         CanStopEndpoint canStop =
                 new CanStopEndpoint(
-                        stopAdvisor, replica.self(), !config.security().statusRequiresLogin());
+                        new StopAdvisor(stopCheck, services.executor()),
+                        services::admitToStatus,
+                        clientTls != null
+                                && clientTls.mutual()
+                                && config.listenClientUrls().stream().allMatch(MemberUrl::isTls));
         try {
             frontend =
                     ClientRoutes.start(
@@ -167,6 +173,7 @@ final class MemberServices implements AutoCloseable {
                                     walWriteLatency,
                                     state.attributes::name,
                                     state.store.database()::auth,
+                                    state.tokens.sessions(),
                                     host.bootGuard()::refusedPeers));
         } catch (StartupException refused) {
             stopBackgroundWork();
@@ -183,7 +190,7 @@ final class MemberServices implements AutoCloseable {
             ServerConfig config,
             Host<?> host,
             Duration timeout,
-            StopAdvisor stopAdvisor,
+            StopCheck stopCheck,
             StandbyLeaderCalls standbyLeader) {
         MemoryAccount memory = state.memory;
         ServerStateMachine machine = state.machine;
@@ -218,7 +225,7 @@ final class MemberServices implements AutoCloseable {
                                 ServiceMethods.maintenance(
                                         new MaintenanceService(
                                                 executor,
-                                                stopAdvisor,
+                                                new StopAdvisor(stopCheck, executor),
                                                 config.backupFormat(),
                                                 config.dataDir(),
                                                 storeDir)),
@@ -332,7 +339,7 @@ final class MemberServices implements AutoCloseable {
                 lastLogNanos = System.nanoTime();
                 Readiness readiness = replica.readiness().current();
                 String message =
-                        "not ready to serve client requests yet: "
+                        "not ready to serve clients yet: "
                                 + (readiness.isReady()
                                         ? "its name and client URLs are not published"
                                         : readiness.reason());

@@ -112,14 +112,6 @@ final class ConsoleTest {
     }
 
     @Test
-    void followsHostWhitelist() throws Exception {
-        try (TestMember member = TestMember.start(directory, "--host-whitelist=db.example")) {
-            assertThat(get(member, "/console").statusCode()).isEqualTo(421);
-            assertThat(call(member, "state", "").statusCode()).isEqualTo(421);
-        }
-    }
-
-    @Test
     void isAbsentWhenDisabled() throws Exception {
         try (TestMember member = TestMember.start(directory, "--enable-console=false")) {
             assertThat(get(member, "/console").statusCode()).isEqualTo(404);
@@ -172,10 +164,9 @@ final class ConsoleTest {
             member.enableAuth();
 
             assertThat(stateAs(member, "root", "secret")).contains(target.toString());
-            for (String state :
-                    List.of(stateAs(member, "u", "p"), call(member, "state", "").body())) {
-                assertThat(state).contains("lagMillis").doesNotContain(target.toString());
-            }
+            assertThat(stateAs(member, "u", "p"))
+                    .contains("lagMillis")
+                    .doesNotContain(target.toString());
         }
         BackupStatus failing =
                 new BackupStatus(
@@ -316,7 +307,7 @@ final class ConsoleTest {
             }
             assertThat(call(member, "auth/user/list", "", token).statusCode()).isEqualTo(404);
             assertThat(call(member, "state", "", "authorization", "stale.1").body())
-                    .contains("\"expired\":true");
+                    .contains("invalid auth token");
         }
     }
 

@@ -47,7 +47,7 @@ final class GatewayTest {
     private static final String UPGRADE =
             """
             GET /v3/lease/keepalive HTTP/1.1\r
-            Host: a\r
+            Host: localhost\r
             Connection: Upgrade\r
             Upgrade: websocket\r
             Sec-WebSocket-Version: 13\r
@@ -187,7 +187,7 @@ final class GatewayTest {
                                 .build(),
                         HttpResponse.BodyHandlers.ofString());
         assertThat(options.statusCode()).isEqualTo(200);
-        assertThat(options.headers().firstValue("access-control-allow-origin")).hasValue("*");
+        assertThat(options.headers().firstValue("access-control-allow-origin")).isEmpty();
     }
 
     /** Each response is one line and is sent at once, although the request has ended. */
@@ -319,7 +319,7 @@ final class GatewayTest {
     @ValueSource(booleans = {false, true})
     void stopsReadingFromClientThatReadsNoResponses(boolean overWebSocket) throws Exception {
         String text = ("{\"ID\":1}" + " ".repeat(992)).repeat(10);
-        String post = "POST /v3/lease/keepalive HTTP/1.1\r\nHost: a\r\n";
+        String post = "POST /v3/lease/keepalive HTTP/1.1\r\nHost: localhost\r\n";
         String chunk = Integer.toHexString(text.length()) + "\r\n" + text + "\r\n";
         // A WebSocket text frame with its length; the mask of zeros follows below.
         String frame = "\u0081\u00fe" + (char) (text.length() >> 8) + (char) (text.length() & 255);

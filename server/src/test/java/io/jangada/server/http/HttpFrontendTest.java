@@ -13,7 +13,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
-import io.jangada.frontend.CorsPolicy;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
@@ -24,7 +23,6 @@ import io.jangada.testing.FreePorts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.URI;
@@ -68,10 +66,15 @@ final class HttpFrontendTest {
     }
 
     @Test
-    void allowsAllOriginsByDefault() throws Exception {
-        try (TestMember member = TestMember.start(directory)) {
+    void allowsAllOriginsWithAStar() throws Exception {
+        try (TestMember member = TestMember.start(directory, "--cors=*")) {
             for (String path : List.of("/v3/kv/range", "/v3/nothing", "/health")) {
-                HttpResponse<String> response = send("POST", at("127.0.0.1", member, path));
+                HttpResponse<String> response =
+                        send(
+                                "POST",
+                                at("127.0.0.1", member, path),
+                                "origin",
+                                "https://any.example");
                 assertThat(allowed(response)).as(path).containsExactly("*");
             }
             assertThat(send("OPTIONS", at("localhost", member, "/")).statusCode())
@@ -99,7 +102,8 @@ final class HttpFrontendTest {
         try (TestMember member = TestMember.start(directory, flags)) {
             HttpResponse<String> response = send("POST", at("localhost", member, "/v3/kv/range"));
             assertThat(response.statusCode()).isEqualTo(200);
-            assertThat(allowed(response)).containsExactly("*");
+            assertThat(allowed(response)).isEmpty();
+            assertThat(send("OPTIONS", at("localhost", member, "/")).statusCode()).isEqualTo(200);
         }
     }
 
@@ -110,12 +114,12 @@ final class HttpFrontendTest {
             String range = at("127.0.0.1", member, "/v3/kv/range");
             assertThat(allowed(send("POST", range, "origin", "https://ui.example")))
                     .containsExactly("https://ui.example");
-            HttpResponse<String> other = send("POST", range, "origin", "http://ui.example");
-            assertThat(other.statusCode()).isEqualTo(200);
+            HttpResponse<String> other = send("POST", range, "origin", "http://ui.example:81");
+            assertThat(other.statusCode()).isEqualTo(403);
             assertThat(allowed(other)).isEmpty();
             assertThat(allowed(send("POST", range))).isEmpty();
             HttpResponse<String> preflight = send("OPTIONS", range, "origin", "http://bad.example");
-            assertThat(preflight.statusCode()).isEqualTo(200);
+            assertThat(preflight.statusCode()).isEqualTo(403);
             assertThat(allowed(preflight)).isEmpty();
         }
     }
@@ -137,21 +141,8 @@ final class HttpFrontendTest {
     }
 
     @Test
-    void servesOnlyWhitelistedHosts() throws Exception {
-        String metrics = "http://127.0.0.1:" + FreePorts.free();
-        try (TestMember member =
-                TestMember.start(
-                        directory,
-                        "--host-whitelist=localhost,example.com",
-                        "--listen-metrics-urls=" + metrics)) {
-            for (String path : List.of("/v3/kv/range", "/health")) {
-                HttpResponse<String> refused = send("POST", at("127.0.0.1", member, path));
-                assertThat(refused.statusCode()).as(path).isEqualTo(421);
-                assertThat(refused.body()).contains("127.0.0.1", "--host-whitelist");
-            }
-            String range = at("localhost", member, "/v3/kv/range");
-            assertThat(send("POST", range).statusCode()).isEqualTo(200);
-            assertThat(send("GET", metrics + "/health").statusCode()).isEqualTo(200);
+    void servesNoGrpcOverHttp1() throws Exception {
+        try (TestMember member = TestMember.start(directory, "--host-whitelist=example.com")) {
             // A web page could reach gRPC over HTTP/1.1.
             String grpc = at("localhost", member, "/etcdserverpb.KV/Range");
             assertThat(send("POST", grpc, "content-type", "application/grpc").statusCode())
@@ -193,12 +184,6 @@ final class HttpFrontendTest {
         HttpResponse<String> refused = send("POST", url, "content-type", "text/plain");
         assertThat(refused.statusCode()).isEqualTo(415);
         return refused.body();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"a:80, a", "a, a", "'[::1]:80', ::1", "'[::1]', ::1", "1.2.3.4:5, 1.2.3.4", ", ''"})
-    void extractsHostFromAuthority(String authority, String host) {
-        assertThat(CorsPolicy.host(authority)).isEqualTo(host);
     }
 
     @Test

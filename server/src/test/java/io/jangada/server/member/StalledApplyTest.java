@@ -224,6 +224,7 @@ final class StalledApplyTest {
         // A round trip after that call.
         var _ =
                 MaintenanceGrpc.newBlockingStub(follower.channel())
+                        .withInterceptors(interceptor)
                         .status(StatusRequest.getDefaultInstance());
         resumed.complete(true);
         assertThat(added.join().getCode())

@@ -129,8 +129,13 @@ final class LoginHandler {
                 boolean certain = read != null || executor.replica().readiness().isQuorumLost();
                 throw certain ? refusal : EtcdError.BEHIND.exception();
             }
-            // A simple token is a log entry, which a member with a full disk cannot propose.
-            if (read == null || (tokens.jwt() == null && executor.replica().node().isDiskFull())) {
+            if (call.transport().equals("console")) {
+                respond(
+                        tokens.sessions()
+                                .open(executor.replica().self(), user, passwordHash(state, user)));
+            } else if (read == null
+                    || (tokens.jwt() == null && executor.replica().node().isDiskFull())) {
+                // A simple token is a log entry, which a member with a full disk cannot propose.
                 issueLocalToken(state);
             } else {
                 issueToken(state);

@@ -17,6 +17,7 @@ import io.jangada.api.etcdserverpb.MemberUpdateRequest;
 import io.jangada.api.etcdserverpb.MemberUpdateResponse;
 import io.jangada.embedded.internal.membership.MembershipChange;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ClientKind;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
@@ -142,13 +143,26 @@ public final class ClusterService implements ClusterGrpc.AsyncService {
 
     @Override
     public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> out) {
-        if (request.getLinearizable()) {
-            CallContext call = CallContext.current();
+        CallContext call = CallContext.current();
+        if (call.clientKind() == ClientKind.PATRONI
+                && executor.checkAuthenticated(call.caller()) != null) {
+            out.onNext(listClientUrls());
+            out.onCompleted();
+        } else if (request.getLinearizable()) {
             executor.awaitOwnLog(out, () -> executor.startRead(call, true, out, this::list));
         } else {
             out.onNext(list());
             out.onCompleted();
         }
+    }
+
+    /** Returns all that Patroni reads of the list before it has logged in. */
+    private MemberListResponse listClientUrls() {
+        MemberListResponse.Builder list = MemberListResponse.newBuilder();
+        memberView
+                .entries()
+                .forEach(each -> list.addMembersBuilder().addAllClientURLs(each.clientUrls()));
+        return list.build();
     }
 
     private MemberListResponse list() {

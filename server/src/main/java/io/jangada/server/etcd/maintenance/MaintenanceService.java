@@ -99,7 +99,7 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
         }
         CompletableFuture<?> _ =
                 stopAdvisor
-                        .ask(new ServerId(toStop.getAsLong()), /* showsNames= */ true)
+                        .ask(CallContext.current().caller(), new ServerId(toStop.getAsLong()))
                         .thenAcceptAsync(
                                 answer ->
                                         respondStatus(

@@ -5,11 +5,14 @@ import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.CallerSource;
 import io.jangada.frontend.call.ClientKind;
 import io.jangada.frontend.call.RequestHeaders;
+import io.jangada.frontend.call.ServiceCall;
+import io.jangada.frontend.http.HttpExchange;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.state.AuthTokens;
+import io.jangada.server.etcd.state.ConsoleSessions;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.LocalTokens;
 import io.jangada.tls.Names;
@@ -69,6 +72,42 @@ public record Authenticator(
             return outcome -> refuseIf(isTokenRejected(rules, token), outcome);
         }
         return requireValid(rules, token);
+    }
+
+    /**
+     * Returns the sender of a plain HTTP request that is no call of the API.
+     *
+     * @throws io.grpc.StatusRuntimeException if its token is invalid
+     */
+    Caller identify(HttpExchange exchange) {
+        String token = RequestHeaders.token(exchange.headers());
+        if (token == null || !auth.get().isEnabled()) {
+            String name = certificateAuth ? commonName(exchange.sslSession()) : "";
+            return name.isEmpty() ? Caller.ANONYMOUS : new Caller(name, auth.get().revision());
+        }
+        Caller caller =
+                LocalTokens.isLocal(token)
+                        ? tokens.local().caller(token, auth.get().state())
+                        : tokens.caller(token);
+        if (caller == null) {
+            throw EtcdError.INVALID_TOKEN.exception();
+        }
+        return caller;
+    }
+
+    /** Ties a long-lived call, whose caller is set, to the login that it has begun with. */
+    void bindToLogin(ServiceCall call) {
+        // Read first: a change after the token's check must show as a difference from this state.
+        AuthStore.State users = auth.get().state();
+        String token = RequestHeaders.token(call.headers());
+        String user = call.caller().name();
+        if (!user.isEmpty()) {
+            BooleanSupplier signedOut =
+                    token != null && ConsoleSessions.isSession(token)
+                            ? tokens.sessions().hasEnded(token)
+                            : () -> false;
+            call.revokeWhen(new CallLogin(auth, users, user, token != null, signedOut)::check);
+        }
     }
 
     private void identifyByCertificate(CallContext call) {

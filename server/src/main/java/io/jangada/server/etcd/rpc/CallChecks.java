@@ -1,7 +1,10 @@
 package io.jangada.server.etcd.rpc;
 
+import io.jangada.api.etcdserverpb.MaintenanceGrpc;
+import io.jangada.frontend.call.ClientKind;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.call.ServiceMethod;
+import io.jangada.frontend.http.HttpExchange;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.ReadOutcome;
 import io.jangada.server.etcd.state.EtcdError;
@@ -25,9 +28,12 @@ public final class CallChecks {
     private final Authenticator authenticator;
     private final MethodPermissions permissions;
     private final UserRateLimiter rateLimiter;
+    private final ReplayGate replay;
+    private final boolean patroniDiscovery;
     private final Consumer<ServiceCall> countActivity;
 
     /**
+     * @param patroniDiscovery whether Patroni's request for the member list needs no login
      * @param countActivity sees each call whose user is known, even if its rate or its role refuses
      *     it
      */
@@ -37,6 +43,7 @@ public final class CallChecks {
             Authenticator authenticator,
             MethodPermissions permissions,
             UserRateLimiter rateLimiter,
+            boolean patroniDiscovery,
             Consumer<ServiceCall> countActivity) {
         this.executor = executor;
         this.replica = executor.replica();
@@ -47,7 +54,10 @@ public final class CallChecks {
         this.authenticator = authenticator;
         this.permissions = permissions;
         this.rateLimiter = rateLimiter;
+        this.replay = new ReplayGate(replica, authenticator.auth());
+        this.patroniDiscovery = patroniDiscovery;
         this.countActivity = countActivity;
+        authenticator.tokens().setRevocationListener(openCalls::abortRevoked);
     }
 
     /**
@@ -59,8 +69,18 @@ public final class CallChecks {
         MethodRules rules = MethodRules.of(method.descriptor());
         return method.withChecks(call -> {
             observe.accept(call);
-            checkHeaders(call, rules);
+            checkHeaders(call, isPatroniDiscovery(call, rules) ? rules.withoutLogin() : rules);
         });
+    }
+
+    /**
+     * An older Patroni asks for the members before it logs in, and later with a token that it does
+     * not renew for this call. The service gives it only their client URLs.
+     */
+    private boolean isPatroniDiscovery(ServiceCall call, MethodRules rules) {
+        return patroniDiscovery
+                && rules.name().equals(MethodRules.MEMBER_LIST)
+                && call.clientKind() == ClientKind.PATRONI;
     }
 
     private void checkHeaders(ServiceCall call, MethodRules rules) {
@@ -85,6 +105,8 @@ public final class CallChecks {
         }
         if (rules.isAdministrative()) {
             adminBarrier.hold(call, () -> authenticate(call, rules));
+        } else if (rules.showsStatus() && permissions.statusRequiresLogin()) {
+            replay.hold(call, () -> authenticate(call, rules));
         } else {
             authenticate(call, rules);
         }
@@ -111,11 +133,25 @@ public final class CallChecks {
         countActivity.accept(call);
         permissions.check(caller, rules);
         replica.standby().check(rules.name());
+        if (rules.isMonitored()) {
+            authenticator.bindToLogin(call);
+        }
         if (rateLimiter.limits(caller.name())) {
             rateLimiter.serveWithinRate(call, caller.name());
         } else {
             call.serve();
         }
+    }
+
+    /**
+     * Returns the sender of a plain HTTP request, if it may get the status.
+     *
+     * @throws io.grpc.StatusRuntimeException if it may not
+     */
+    public Caller admitToStatus(HttpExchange exchange) {
+        Caller caller = authenticator.identify(exchange);
+        permissions.check(caller, MethodRules.of(MaintenanceGrpc.getStatusMethod()));
+        return caller;
     }
 
     /** Ends the open calls that this member can no longer serve. Any thread may call this. */

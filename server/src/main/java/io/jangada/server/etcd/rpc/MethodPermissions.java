@@ -26,7 +26,7 @@ public record MethodPermissions(
     /** Throws the call's status if {@code caller} may not make it. */
     void check(Caller caller, MethodRules rules) {
         if (statusRequiresLogin && rules.showsStatus()) {
-            checkLogin(caller, rules);
+            checkLogin(caller);
         }
         EtcdError refusal = checkRoot(caller, rules);
         if (refusal != null) {
@@ -39,13 +39,8 @@ public record MethodPermissions(
         return caughtUp.getAsBoolean() || !rules.isAlwaysServed();
     }
 
-    private void checkLogin(Caller caller, MethodRules rules) {
-        // The entry that enables authentication may be among those that are not applied yet.
-        boolean known = knowsUsers(rules);
+    private void checkLogin(Caller caller) {
         AuthStore.State users = auth.get().state();
-        if (!users.enabled() && !known) {
-            throw EtcdError.BEHIND.exception();
-        }
         if (users.enabled() && caller.name().isEmpty()) {
             throw EtcdError.of(Refusal.USER_EMPTY).exception();
         }

@@ -13,7 +13,7 @@ import java.util.Set;
  * @param isServedByLearner a read must also be serializable, which its service checks
  * @param isOpen whether it is served even with an invalid token, as in etcd. A watch stream rejects
  *     each create request instead
- * @param showsStatus whether {@code --status-requires-login} restricts it to users
+ * @param showsStatus whether it needs a login although it needs no role
  * @param isRootOnly whether only root may call it while authentication is enabled
  * @param isAdministrative whether it waits at the {@link AdminBarrier}
  * @param waitsForEvents whether a call can last indefinitely
@@ -39,7 +39,7 @@ record MethodRules(
     private static final String MAINTENANCE = "etcdserverpb.Maintenance/";
     private static final String STATUS = MAINTENANCE + "Status";
     private static final String ALARM = MAINTENANCE + "Alarm";
-    private static final String MEMBER_LIST = CLUSTER + "MemberList";
+    static final String MEMBER_LIST = CLUSTER + "MemberList";
     private static final String TOP = "jangadapb.Activity/Top";
 
     private static final Set<String> CLUSTER_CHANGES =
@@ -73,6 +73,7 @@ record MethodRules(
                     "jangadapb.Keys/List",
                     "jangadapb.Keys/Usage",
                     TOP,
+                    LocalFallback.LOGIN,
                     LocalFallback.BACKUP);
     private static final Set<String> OPEN =
             Set.of(LocalFallback.LOGIN, MEMBER_LIST, STATUS, ClientSteering.WATCH, SESSION_CHECK);
@@ -106,6 +107,23 @@ record MethodRules(
                 /* isAdministrative= */ rootOnly || auth || USER_ADMINISTRATION.contains(name),
                 /* waitsForEvents= */ LOCKS.contains(name) || EVENT_STREAMS.contains(name),
                 /* refusesSession= */ LOCKS.contains(name) || CLUSTER_CHANGES.contains(name));
+    }
+
+    /** Returns these rules for a call that gets its response without a login. */
+    MethodRules withoutLogin() {
+        return new MethodRules(
+                name,
+                isUnary,
+                takesStream,
+                isHealth,
+                isAlwaysServed,
+                isServedByLearner,
+                isOpen,
+                /* showsStatus= */ false,
+                isRootOnly,
+                isAdministrative,
+                waitsForEvents,
+                refusesSession);
     }
 
     /** Returns whether {@link OpenCallMonitor} watches a call. */

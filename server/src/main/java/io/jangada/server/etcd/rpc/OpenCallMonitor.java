@@ -69,6 +69,11 @@ final class OpenCallMonitor {
         calls.forEach(call -> call.review(state));
     }
 
+    /** Ends the calls whose login has ended. Each would otherwise notice at its next response. */
+    void abortRevoked() {
+        calls.forEach(open -> open.call.abortIfRevoked());
+    }
+
     private MemberState state() {
         return new MemberState(
                 readiness.admitsCalls(),

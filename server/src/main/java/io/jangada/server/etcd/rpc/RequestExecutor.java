@@ -250,6 +250,8 @@ public final class RequestExecutor {
         ActiveStore active = replica.activeStore();
         if (!guard.isEnabled()) {
             next.accept(null);
+        } else if (caller.name().isEmpty()) {
+            next.accept(Refusal.USER_EMPTY); // Also for a transaction that names no key.
         } else if (!active.strategy().readsMayBlock() || !usesLease(command)) {
             next.accept(guard.check(caller, command, active.store()));
         } else {

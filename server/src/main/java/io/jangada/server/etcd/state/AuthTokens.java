@@ -60,6 +60,8 @@ public final class AuthTokens {
     private final long ttlNanos;
     private final SecureRandom random = new SecureRandom();
     private final LocalTokens local;
+    private final ConsoleSessions sessions;
+    private volatile Runnable onRevocation = () -> {};
 
     private final SimpleTokens tokens = new SimpleTokens();
     private final AtomicLong heapBytes = new AtomicLong();
@@ -103,11 +105,21 @@ public final class AuthTokens {
         this.lastExpiryNanos = clock.getAsLong();
         this.oldestUseNanos = lastExpiryNanos;
         this.local = new LocalTokens(random, clock, ttlNanos);
+        this.sessions = new ConsoleSessions(random, clock, ttlNanos, () -> onRevocation.run());
     }
 
     /** Returns the tokens of logins without a quorum, which {@link #caller} does not accept. */
     public LocalTokens local() {
         return local;
+    }
+
+    public ConsoleSessions sessions() {
+        return sessions;
+    }
+
+    /** Runs {@code action}, on any thread, whenever the login of an open call may have ended. */
+    public void setRevocationListener(Runnable action) {
+        onRevocation = action;
     }
 
     /** Returns a log entry that gives {@code user} a new token. */
@@ -231,6 +243,7 @@ public final class AuthTokens {
                     }
                 });
         records = database::setRecord;
+        lastCheckedState = database.auth().state();
     }
 
     /** Returns the age of a replayed login, or 0 once this member has caught up. */
@@ -255,11 +268,27 @@ public final class AuthTokens {
     void dropInvalidated() {
         AuthStore.State state = auth.get().state();
         if (state != lastCheckedState) {
+            AuthStore.State before = lastCheckedState;
             lastCheckedState = state;
             // All tokens of a user have the same hash, because this follows every change.
             tokens.ofUsers(stored -> !state.enabled() || !stored.isValidIn(state))
                     .forEach(this::drop);
+            sessions.endInvalidated(state);
+            if (before.enabled() != state.enabled() || !keepsPasswords(before, state)) {
+                onRevocation.run();
+            }
         }
+    }
+
+    private static boolean keepsPasswords(AuthStore.State before, AuthStore.State after) {
+        return before.users().entrySet().stream()
+                .allMatch(user -> hasPassword(after, user.getKey(), user.getValue().hash()));
+    }
+
+    /** Whether the user exists, with the password that has this hash. */
+    public static boolean hasPassword(AuthStore.State state, String user, String hash) {
+        AuthStore.User account = state.users().get(user);
+        return account != null && account.hash().equals(hash);
     }
 
     /**
@@ -281,6 +310,9 @@ public final class AuthTokens {
 
     /** Returns the token's user, or null if the token is invalid or expired. */
     public @Nullable Caller caller(String token) {
+        if (ConsoleSessions.isSession(token)) {
+            return sessions.caller(token, auth.get().state());
+        }
         if (jwt != null) {
             return jwt.caller(token);
         }

@@ -57,6 +57,10 @@ public enum EtcdError {
     WRONG_PASSWORD(
             Status.Code.INVALID_ARGUMENT, "authentication failed, invalid user ID or password"),
     INVALID_TOKEN(Status.Code.UNAUTHENTICATED, "invalid auth token"),
+    /** Not in etcd. After this code, clients open their stream again, and then log in. */
+    LOGIN_ENDED(
+            Status.Code.UNAVAILABLE,
+            "the user of this call has signed out, has a new password or was deleted"),
     PERMISSION_NOT_GIVEN(Status.Code.INVALID_ARGUMENT, "permission not given"),
     BAD_URLS(Status.Code.INVALID_ARGUMENT, "given member URLs are invalid"),
     MEMBER_NOT_FOUND(Status.Code.NOT_FOUND, "member not found"),

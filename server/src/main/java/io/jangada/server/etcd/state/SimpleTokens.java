@@ -49,8 +49,7 @@ final class SimpleTokens {
         }
 
         boolean isValidIn(AuthStore.State state) {
-            AuthStore.User account = state.users().get(user);
-            return account != null && account.hash().equals(hash);
+            return AuthTokens.hasPassword(state, user, hash);
         }
 
         private int compareUse(SimpleToken other) {

@@ -23,9 +23,7 @@ import io.jangada.api.etcdserverpb.AuthUserDeleteRequest;
 import io.jangada.api.etcdserverpb.AuthenticateRequest;
 import io.jangada.api.etcdserverpb.AuthenticateResponse;
 import io.jangada.api.etcdserverpb.KVGrpc;
-import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
-import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.v3electionpb.ElectionGrpc;
 import io.jangada.api.v3electionpb.LeaderRequest;
 import io.jangada.client.Client;
@@ -67,6 +65,9 @@ final class AuthorizationTest {
                     entry("move the leader", Set.of()),
                     entry("snapshot", Set.of()),
                     entry("leases", Set.of()),
+                    entry("status", Set.of("idle", "reader", "writer")),
+                    entry("members", Set.of("idle", "reader", "writer")),
+                    entry("alarms", Set.of("idle", "reader", "writer")),
                     entry("grant", Set.of("idle", "reader", "writer")),
                     entry("TTL of the lease of a", Set.of("idle", "reader", "writer")),
                     entry("TTL of the lease of z", Set.of("idle", "reader", "writer")),
@@ -95,9 +96,6 @@ final class AuthorizationTest {
     @TempDir Path directory;
 
     private static String adjustToCurrentEtcd(String user, String call, String response) {
-        if (user.equals("forged") && call.equals("alarms")) {
-            return FORGED;
-        }
         if (response.startsWith("UNKNOWN: etcdserver: ")) {
             // etcd makes these calls through an internal client, which loses the status code.
             String text = response.substring(response.indexOf(':'));
@@ -254,9 +252,7 @@ final class AuthorizationTest {
     }
 
     private static long entries(TestMember member) {
-        return MaintenanceGrpc.newBlockingStub(member.channel())
-                .status(StatusRequest.getDefaultInstance())
-                .getRaftIndex();
+        return member.replica().status().commitIndex();
     }
 
     /**

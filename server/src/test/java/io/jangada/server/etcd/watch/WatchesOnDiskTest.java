@@ -283,7 +283,7 @@ final class WatchesOnDiskTest {
             stalled.connect(member.address());
             stalled.getOutputStream()
                     .write(
-                            "POST /v3/watch HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n%s"
+                            "POST /v3/watch HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n%s"
                                     .formatted(JSON_WATCH.length(), JSON_WATCH)
                                     .getBytes(StandardCharsets.UTF_8));
             var in =
