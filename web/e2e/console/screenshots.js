@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import { chromium, expect } from '@playwright/test';
 import config from '../../playwright.config.js';
 import { base64, Cluster } from './cluster.js';
-import { button, memberRow, open, region } from './fixtures.js';
+import { button, memberRow, open, region, signIn } from './fixtures.js';
 
 /** The charts show this much time. */
 const LOAD_SECONDS = 30;
@@ -73,6 +73,8 @@ try {
   await open(page, member, 'keys');
   await page.getByLabel('Password').waitFor();
   await capture('login');
+  await signIn(page, 'root', 'secret');
+  await button(page, 'Sign out').waitFor();
 
   await Promise.all(members.filter((other) => other !== member).map((other) => other.kill()));
   await open(page, member);

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
+import { chromium } from '@playwright/test';
 import { base64, Cluster, jangada } from './cluster.js';
 import { button, confirm, expect, expectAccessible, memberRow, open, region, signIn, test, watchForProblems } from './fixtures.js';
 
@@ -23,10 +24,44 @@ async function expectCrossSiteWriteRefused(otherSite, member) {
   expect(await send({ mode: 'no-cors' })).toBe('refused');
 }
 
-test('with --status-requires-login, only a user sees the cluster', async ({ page }) => {
+test('a page of another site changes no key, also after DNS rebinding', async ({ launchOptions }) => {
+  const cluster = new Cluster();
+  const browser = await chromium.launch({ ...launchOptions, args: [...launchOptions.args, '--host-resolver-rules=MAP *.example 127.0.0.1'] });
+  try {
+    const [member] = await cluster.start(['solo']);
+    await member.put('precious', 'value');
+    const body = JSON.stringify({ key: 'AA==', range_end: 'AA==' });
+    const otherSite = await openOtherSite(browser);
+    await otherSite.evaluate(([url, body]) => fetch(url, { method: 'POST', mode: 'no-cors', body }).then(() => {}, () => {}), [`${member.url}/v3/kv/deleterange`, body]);
+    const socket = await otherSite.evaluate((url) => new Promise((resolve) => {
+      Object.assign(new WebSocket(url), { onopen: () => resolve('open'), onerror: () => resolve('refused') });
+    }), `${member.url.replace('http', 'ws')}/v3/watch`);
+    expect(socket).toBe('refused');
+
+    // The refusal is a page of the foreign origin, as the site's own page would be before its name changed its address.
+    const rebound = await browser.newPage();
+    const foreign = (url) => url.replace('127.0.0.1', 'rebound.example');
+    expect((await rebound.goto(`${foreign(member.peerUrl)}/members`)).status()).toBe(421);
+    expect((await rebound.goto(`${foreign(member.url)}/console`)).status()).toBe(421);
+    const statuses = await rebound.evaluate((body) => Promise.all([
+      fetch('/v3/kv/deleterange', { method: 'POST', body, headers: { 'x-forwarded-for': '192.0.2.1' } }),
+      fetch('/metrics', { referrerPolicy: 'no-referrer', headers: { 'x-forwarded-for': '192.0.2.1' } }),
+    ].map(async (response) => (await response).status)), body);
+    expect(statuses).toEqual([421, 421]);
+    expect(await member.get('precious')).toBeDefined();
+
+    await otherSite.evaluate((href) => location.assign(href), `${member.url}/console`);
+    await expect(memberRow(otherSite, 'solo')).toContainText('Leader');
+  } finally {
+    await browser.close();
+    await cluster.stop();
+  }
+});
+
+test('only a user sees the cluster', async ({ page }) => {
   const cluster = new Cluster();
   try {
-    const [member] = await cluster.start(['solo'], ['--status-requires-login']);
+    const [member] = await cluster.start(['solo']);
     await member.call('auth/user/add', { name: 'alice', password: 'wonder' });
     await member.enableAuth();
 
@@ -92,15 +127,85 @@ test.describe('with passwords', () => {
 
   test('a user without rights sees the cluster and no key', async ({ page }) => {
     await open(page, member);
+    await signIn(page, 'bob', 'builder');
     await expect(memberRow(page, 'solo')).toContainText('Leader');
     await page.getByRole('link', { name: 'Keys' }).click();
-    await signIn(page, 'bob', 'builder');
 
     await expect(region(page, 'Key list')).toContainText(/You may read: no keys.*permission denied/s);
     await page.getByRole('link', { name: 'Top' }).click();
     await expect(page.getByRole('main')).toContainText('needs a user with the role root');
     await button(page, 'Sign out').click();
     await expect(page.getByRole('heading', { name: 'Sign in' })).toBeVisible();
+  });
+
+  const tokenOf = (page) => page.evaluate(() => sessionStorage.getItem('jangada-token'));
+  const statusWith = async (authorization) => (
+    (await fetch(`${member.url}/console/api/state`, { method: 'POST', headers: { 'jangada-console': '1', authorization } })).status);
+
+  async function leaveDraft(page) {
+    await open(page, member, 'keys', { key: 'app/mode' });
+    await signIn(page, 'alice', 'wonder');
+    await button(page, 'Edit').click();
+    await page.getByLabel('New value').fill('unsaved');
+  }
+
+  async function expectNoDraft(page) {
+    await expect(page.getByText('View of')).toBeVisible();
+    expect(page.url()).not.toContain('mode');
+    await open(page, member, 'keys', { key: 'app/mode' });
+    await expect(button(page, 'Edit')).toBeVisible();
+    await expect(page.getByLabel('New value')).toHaveCount(0);
+  }
+
+  test('signing out ends the login at the member, and leaves nothing in the tab', async ({ page }) => {
+    await leaveDraft(page);
+    await page.getByRole('link', { name: 'Leases' }).click();
+    const token = await tokenOf(page);
+    expect(await statusWith(token)).toBe(200);
+    const prompts = [];
+    page.on('dialog', (dialog) => prompts.push(dialog.type()));
+
+    await button(page, 'Sign out').click();
+    await expect(page.getByRole('heading', { name: 'Sign in' })).toBeVisible();
+    expect(prompts).toEqual([]);
+    expect(await statusWith(token)).toBe(401);
+    expect(await page.evaluate(() => sessionStorage.length + localStorage.length)).toBe(0);
+    await page.goBack();
+    await expect(page).toHaveURL(`${member.url}/console`);
+    await signIn(page, 'root', 'secret');
+    await expectNoDraft(page);
+  });
+
+  test('a sign-out that does not reach the member is repeated', async ({ page }) => {
+    await leaveDraft(page);
+    const token = await tokenOf(page);
+    await page.route('**/sign-out', (route) => route.abort());
+    await button(page, 'Sign out').click();
+    await expect(page.getByRole('alert')).toContainText('has not confirmed');
+    expect(await page.evaluate(() => JSON.stringify(sessionStorage))).not.toContain(token.split(':').at(-1));
+
+    await page.unroute('**/sign-out');
+    await expect(page.getByRole('alert')).toHaveCount(0);
+    expect(await statusWith(token)).toBe(401);
+  });
+
+  test('after an expired login, another user finds nothing of the last one', async ({ page }) => {
+    await leaveDraft(page);
+    await open(page, member, 'keys', { prefix: 'app/' });
+    await page.getByRole('link', { name: 'mode' }).click();
+    await member.call('auth/user/changepw', { name: 'alice', password: 'wonder' });
+    await expect(page.getByText('Your login has expired')).toBeVisible();
+    await signIn(page, 'root', 'secret');
+    await expectNoDraft(page);
+  });
+
+  test('an expired login closes its dialog', async ({ page }) => {
+    await open(page, member, 'keys', { key: 'app/mode' });
+    await signIn(page, 'alice', 'wonder');
+    await button(page, 'Delete').click();
+    await expect(page.getByRole('dialog')).toBeVisible();
+    await member.call('auth/user/changepw', { name: 'alice', password: 'wonder' });
+    await expect(page.getByRole('dialog')).toHaveCount(0);
   });
 
   test('an expired login asks for a new one, and keeps the draft', async ({ page }) => {
@@ -120,6 +225,7 @@ test.describe('with passwords', () => {
     await member.kill();
     await member.start('--enable-grpc-gateway=false');
     await open(page, member);
+    await signIn(page, 'bob', 'builder');
 
     await expect(memberRow(page, 'solo')).toContainText('Leader');
     await page.getByRole('link', { name: 'Keys' }).click();

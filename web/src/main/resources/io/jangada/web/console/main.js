@@ -9,6 +9,7 @@ import { keysView } from './keys/view.js';
 import { leasesView } from './leases/view.js';
 import { certificateHint, loginView, userMenu } from './login.js';
 import { connection, pollNow } from './poller.js';
+import { claimHistoryEntry, finishSignOut, tab as thisTab } from './session.js';
 import { suspendTop, topView } from './top/view.js';
 import { badge, errorNotice, placeholder, userText } from './ui/components.js';
 import { formatDuration, formatTime } from './ui/format.js';
@@ -30,6 +31,9 @@ const LOGIN = { name: 'login', title: 'Sign in', draw: loginView };
 /** @type {View[]} */
 const TABS = [CLUSTER, KEYS, { name: 'leases', title: 'Leases', draw: leasesView }, TOP];
 
+const SIGN_OUT_NOTICE = html`<p class="notice warning" role="alert">The member has not confirmed the last sign-out. This tab no longer has
+  that login, which also expires when it is not used.</p>`;
+
 /**
  * Returns the view that the user asked for, or the one that says why it is not available.
  * @param {View} wanted
@@ -38,7 +42,7 @@ const TABS = [CLUSTER, KEYS, { name: 'leases', title: 'Leases', draw: leasesView
  */
 function availableView(wanted, state) {
   if (wanted === CLUSTER) return wanted;
-  if (!state.gatewayEnabled) {
+  if (!state.gatewayEnabled && wanted !== LOGIN) {
     const text = html`This member runs with <code>--enable-grpc-gateway=false</code>, so its console shows only the cluster view.`;
     return { ...wanted, draw: () => html`<h1>${wanted.title}</h1><div class="card">${placeholder(text)}</div>` };
   }
@@ -63,6 +67,7 @@ function source(state) {
 }
 
 function drawPage() {
+  claimHistoryEntry();
   const { state } = connection;
   const route = currentRoute();
   const wanted = [...TABS, LOGIN].find(({ name }) => name === route.view) ?? CLUSTER;
@@ -80,6 +85,7 @@ function drawPage() {
       ${state ? html`<div class="toolbar session">${source(state)} ${userMenu(state)}</div>` : nothing}
     </header>
     <main class="stack">
+      ${thisTab.signOutUnconfirmed ? SIGN_OUT_NOTICE : nothing}
       ${needsLogin(connection.error) ? loginView() : connectionNotice()}
       ${state && view ? view.draw(state, route.parameters) : connection.error ? nothing : placeholder('Connecting…')}
       ${toast()}
@@ -92,5 +98,6 @@ document.addEventListener('visibilitychange', () => {
   pollNow();
   redraw();
 });
+finishSignOut();
 pollNow();
 redraw();

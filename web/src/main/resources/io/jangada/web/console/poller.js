@@ -2,7 +2,10 @@
 import { call, needsLogin } from './api/client.js';
 import { readToken, storeToken } from './api/token.js';
 import { addSample } from './cluster/samples.js';
+import { observeUser } from './session.js';
+import { closeDialogs } from './ui/dialog.js';
 import { redraw } from './ui/redraw.js';
+import { showToast } from './ui/toast.js';
 
 const INTERVAL_MILLIS = 1000;
 const TIMEOUT_MILLIS = 4000;
@@ -39,17 +42,18 @@ export async function pollNow() {
 
 /** @param {import('./api/types.js').ClusterState} state */
 function accept(state) {
+  observeUser(state.access.user);
   state.members.sort((a, b) => Number(!a.name) - Number(!b.name) || a.name.localeCompare(b.name, 'en', { numeric: true }));
   connection.state = state;
   connection.receivedAtMillis = Date.now();
   addSample(state);
-  // A member that is still replaying its log may yet learn the token.
-  const caughtUp = state.members.some((member) => member.id === state.self && member.report?.caughtUp);
-  if (state.access.expired && caughtUp) expireLogin();
+  if (state.access.expired) expireLogin();
 }
 
 function expireLogin() {
   if (!readToken()) return;
   storeToken(null);
   connection.loginExpired = true;
+  closeDialogs();
+  showToast('');
 }

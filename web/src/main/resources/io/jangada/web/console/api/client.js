@@ -2,6 +2,7 @@
 import { readToken } from './token.js';
 
 const TIMEOUT_MILLIS = 15_000;
+const SIGN_OUT_TIMEOUT_MILLIS = 3000;
 const MESSAGE_CHARACTERS_MAX = 16 << 20;
 
 /** The gRPC status codes that the page reacts to. */
@@ -65,6 +66,16 @@ export async function call(path, request, signal) {
  */
 export async function* stream(path, request, signal) {
   for await (const message of messages(path, request, signal)) yield message.result;
+}
+
+/**
+ * Returns whether the member has confirmed that the session is over.
+ * @param {string} session its token, with or without the secret
+ */
+export function signOutAtMember(session) {
+  const headers = { 'jangada-console': '1', authorization: session };
+  return fetch('/console/api/auth/sign-out', { method: 'POST', headers, keepalive: true, signal: AbortSignal.timeout(SIGN_OUT_TIMEOUT_MILLIS) })
+    .then((response) => response.ok, () => false);
 }
 
 /**

@@ -1,9 +1,10 @@
-// Creates and edits a key with compare-and-swap. A draft lasts until it is saved or discarded, also across a new login.
+// Creates and edits a key with compare-and-swap. A draft lasts until it is saved or discarded, also across a new login of its user.
 import { html, live, nothing } from '../../shared/html.js';
 import { fromBase64, keyFromText, toBase64 } from '../api/bytes.js';
 import { Code, hasCode } from '../api/client.js';
 import { compareAndSwap } from '../api/kv.js';
 import { pollNow } from '../poller.js';
+import { tab } from '../session.js';
 import { errorNotice, onSubmit } from '../ui/components.js';
 import { formatInteger } from '../ui/format.js';
 import { redraw, redrawAndFocus } from '../ui/redraw.js';
@@ -35,7 +36,7 @@ export const NEW_KEY = '';
 const drafts = new Map();
 
 addEventListener('beforeunload', (event) => {
-  if (drafts.size > 0) event.preventDefault();
+  if (drafts.size > 0 && !tab.resetting) event.preventDefault();
 });
 
 /** @param {string} name a key, or NEW_KEY */

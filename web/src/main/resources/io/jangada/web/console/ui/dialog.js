@@ -26,6 +26,10 @@ function describeFailure(error) {
   return hasCode(error, Code.UNAVAILABLE) ? 'Not confirmed, but it may still take effect' : 'Failed';
 }
 
+export function closeDialogs() {
+  for (const dialog of document.querySelectorAll('dialog')) dialog.close();
+}
+
 /** @param {Action} action */
 export function confirmAction({ title, body, label, destructive, cancellable, run }) {
   const dialog = document.createElement('dialog');
