@@ -31,6 +31,9 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
     /** The heap of an open call's stream, exchange and checks, as ClientCostTest measures it. */
     private static final int OPEN_CALL_BYTES = 1728;
 
+    /** What ties an open call to the login of its token. */
+    private static final int LOGIN_BYTES = 64;
+
     /** A string and its array, without its text. */
     private static final long STRING_BYTES = 48;
 
@@ -83,7 +86,7 @@ final class GrpcCall extends ServiceCall implements CallMemory.Compactable {
         String token = RequestHeaders.token(headers()); // The call keeps it, to resolve its caller.
         ClientKind _ = clientKind(); // The context remembers it.
         exchange.dropHeaders();
-        return OPEN_CALL_BYTES + (token == null ? 0 : STRING_BYTES + token.length());
+        return OPEN_CALL_BYTES + (token == null ? 0 : LOGIN_BYTES + STRING_BYTES + token.length());
     }
 
     /** The memory account paces large requests, so they are no reason to shed other calls. */

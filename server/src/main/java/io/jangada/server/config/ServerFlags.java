@@ -384,15 +384,17 @@ public final class ServerFlags {
                                 + " certificate as a login. Unsafe behind a proxy that presents its"
                                 + " own certificate. Not in etcd.");
     public static final Flag<String> CORS =
-            HTTP.flag("cors", text("ORIGINS"), "*")
+            HTTP.flag("cors", text("ORIGINS"), "")
                     .help(
-                            "Origins of the web pages that may read responses (CORS), such as"
-                                    + " https://app.example.");
+                            "Origins of other web pages that may call the member (CORS), such as"
+                                    + " https://app.example, or * for all.");
     public static final Flag<String> HOST_WHITELIST =
-            HTTP.flag("host-whitelist", text("HOSTS"), "*")
+            HTTP.flag("host-whitelist", text("HOSTS"), "")
                     .help(
-                            "Host names to accept in HTTP requests without TLS, as a defence"
-                                    + " against DNS rebinding.");
+                            "Host names to accept in HTTP requests without TLS, besides IP"
+                                + " addresses, localhost and the hosts of the member's URLs, or *"
+                                + " for all. A defence against DNS rebinding.");
+
     public static final Flag<String> AUTH_TOKEN =
             AUTH.flag("auth-token", text("KIND"), "simple")
                     .help(
@@ -408,11 +410,12 @@ public final class ServerFlags {
             AUTH.flag("bcrypt-cost", defaultBelowRange("COST", 4, 31), 10)
                     .help("Cost factor for hashing passwords with bcrypt, from 4 to 31.");
     public static final Flag<Boolean> STATUS_REQUIRES_LOGIN =
-            AUTH.flag("status-requires-login", SWITCH, false)
+            AUTH.flag("status-requires-login", SWITCH, true)
                     .help(
                             "Once authentication is enabled, require a login for the status, the"
-                                    + " member list, the alarms and the console, as etcd 3.6 always"
-                                    + " does. Not in etcd.");
+                                + " member list, the alarms and the console, as etcd does. Unless"
+                                + " the flag is given, Patroni still gets the client URLs. Not in"
+                                + " etcd.");
     public static final Flag<Long> USER_REQUESTS_PER_SECOND =
             AUTH.flag("user-requests-per-second", inRange("COUNT", 0, (1L << 32) - 1), 0)
                     .help(

@@ -88,6 +88,7 @@ public final class MemberServer implements AutoCloseable {
         MemberAttributes attributes = new MemberAttributes(host.record().names());
         PeerEndpoints peerEndpoints =
                 new PeerEndpoints(host.storage().identity().clusterId(), memory);
+        peerEndpoints.guardWith(ClientRoutes.browserGuard(config, false));
         GrpcTransport transport = connect(config, budget, host, peerEndpoints);
 
         Config nodeConfig = nodeConfig(config, budget, host, attributes);

@@ -3,12 +3,15 @@ package io.jangada.server.peer;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 
+import io.jangada.frontend.BrowserGuard;
+import io.jangada.frontend.RequestSender;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -36,12 +39,18 @@ public final class PeerEndpoints {
     private static final int UNVERIFIED_DIVISOR = 16;
 
     private final long clusterId;
+    private volatile BrowserGuard guard = BrowserGuard.DEFAULT;
     private final MemoryAccount memory;
     private volatile @Nullable MemberView members;
 
     public PeerEndpoints(long clusterId, MemoryAccount memory) {
         this.clusterId = clusterId;
         this.memory = memory;
+    }
+
+    /** Must be called before the port is open. */
+    public void guardWith(BrowserGuard browsers) {
+        guard = browsers;
     }
 
     /** Connects the member list, which exists only after the port is open. */
@@ -59,9 +68,13 @@ public final class PeerEndpoints {
         return memory.newClient().newReservation(MemoryKind.CONNECTIONS);
     }
 
-    FullHttpResponse respondTo(HttpRequest request) {
+    FullHttpResponse respondTo(HttpRequest request, Channel connection) {
         if (request.decoderResult().isFailure()) {
             return error(HttpResponseStatus.BAD_REQUEST);
+        }
+        BrowserGuard.Refusal refused = guard.check(RequestSender.of(request, connection));
+        if (refused != null) {
+            return response(refused.status(), "text/plain; charset=utf-8", refused.text());
         }
         String path = new QueryStringDecoder(request.uri()).rawPath();
         if (!path.equals("/version") && !path.equals("/members")) {

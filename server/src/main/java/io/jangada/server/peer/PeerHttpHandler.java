@@ -53,7 +53,7 @@ final class PeerHttpHandler extends SimpleChannelInboundHandler<Object> {
                 || !context.channel().isActive()) {
             return;
         }
-        FullHttpResponse response = endpoints.respondTo(request);
+        FullHttpResponse response = endpoints.respondTo(request, context.channel());
         if (!memory.tryResize((long) REQUEST_HEAP_BYTES + response.content().readableBytes())) {
             response.release();
             response = PeerEndpoints.error(HttpResponseStatus.SERVICE_UNAVAILABLE);

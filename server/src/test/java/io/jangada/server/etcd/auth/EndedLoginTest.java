@@ -1,6 +1,5 @@
 package io.jangada.server.etcd.auth;
 
-import org.junit.jupiter.api.Tag;
 import static io.jangada.server.etcd.auth.PermissionMatrix.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,6 +36,7 @@ import io.jangada.testing.FreePorts;
 import io.jangada.testing.tls.TestCertificates;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -192,6 +192,7 @@ final class EndedLoginTest {
             assertThat(call.awaitError()).isEqualTo(ENDED);
         }
         jsonWatches.forEach(lines -> assertThat(lines.next()).contains(ENDED));
+        Await.until("the waiter's key is deleted", () -> member.replica().store().keys() == 1);
         root.put("k", "after");
         Await.until(() -> bystander.responses().size() == 2);
     }
