@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,6 +83,18 @@ final class AdminSecretTest extends ClusterTestBase {
             warnings.await("refused an administrative call of (no certificate) at 127.0.0.1:");
         }
         requestStatus(Challenge.prover(AdminSecret.read(copy)));
+    }
+
+    @Test
+    void copyOfTheSecretMayHaveAByteOrderMarkAndCrLf() throws IOException {
+        start();
+        String text = "\ufeff" + Files.readString(secret()).strip() + "\r\n";
+        Files.delete(secret());
+        for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+            Path copy = Files.writeString(root.resolve("copy"), text, Charset.forName(charset));
+            requestStatus(Challenge.prover(AdminSecret.read(copy)));
+        }
+        assertThatIOException().isThrownBy(() -> requestStatus(OWNER));
     }
 
     @Test

@@ -45,7 +45,11 @@ public final class AdminSecret {
     public static AdminSecret read(Path file, OpenOption... options) throws IOException {
         try (InputStream in = Files.newInputStream(file, options)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
-            String text = new String(bytes, StandardCharsets.UTF_8).strip();
+            // An editor on Windows adds a byte order mark, and in UTF-16 zero bytes.
+            String text =
+                    new String(bytes, StandardCharsets.US_ASCII)
+                            .replaceAll("^\\P{ASCII}{2,3}|\\x00", "")
+                            .strip();
             if (bytes.length > BYTES_MAX || !text.matches("\\p{Graph}{" + CHARS_MIN + ",}")) {
                 throw new IOException(
                         ("%s must hold one word of %d to %d ASCII characters, such as the output of"
