@@ -263,6 +263,11 @@ test('shows the new leader after a kill, and stays useful without a quorum', asy
   await expect(page.getByRole('alert').first()).toContainText(`${viewer.name} knows no leader`);
   await expect(page.getByRole('main')).toContainText(`${viewer.name} is not ready: no leader is known`);
   await expectAccessible(page);
+  await button(page, 'Download backup').click();
+  await button(page.getByRole('dialog'), 'Download').click();
+  await expect(page.getByRole('dialog')).toContainText('no backup was taken: this member reaches no quorum');
+  await page.getByLabel('Accept this member\'s own state').check();
+  await Promise.all([page.waitForEvent('download'), confirm(page, 'Download')]);
   await page.getByRole('link', { name: 'Keys' }).click();
   await page.getByRole('link', { name: 'load' }).click();
   await expect(page.getByRole('group', { name: 'Value', exact: true })).toHaveText('x');

@@ -62,10 +62,11 @@ export async function call(path, request, signal) {
  * @param {string} path below /console/api/
  * @param {object} request
  * @param {AbortSignal} signal
+ * @param {Record<string, string>} [metadata] further headers
  * @returns {AsyncGenerator<any>}
  */
-export async function* stream(path, request, signal) {
-  for await (const message of messages(path, request, signal)) yield message.result;
+export async function* stream(path, request, signal, metadata) {
+  for await (const message of messages(path, request, signal, metadata)) yield message.result;
 }
 
 /**
@@ -82,11 +83,12 @@ export function signOutAtMember(session) {
  * @param {string} path
  * @param {object} request
  * @param {AbortSignal} signal
+ * @param {Record<string, string>} [metadata]
  * @returns {AsyncGenerator<any>}
  */
-async function* messages(path, request, signal) {
+async function* messages(path, request, signal, metadata) {
   const token = readToken();
-  const headers = { 'content-type': 'application/json', 'jangada-console': '1', ...(token && { authorization: token }) };
+  const headers = { 'content-type': 'application/json', 'jangada-console': '1', ...metadata, ...(token && { authorization: token }) };
   const response = await fetch(`/console/api/${path}`, { method: 'POST', headers, body: JSON.stringify(request), signal }).catch(disconnected);
   if (!response.body || response.headers.get('content-type') !== 'application/json') {
     if (response.status >= 500) disconnected(); // The response of a proxy.

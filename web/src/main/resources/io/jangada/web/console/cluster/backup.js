@@ -20,11 +20,12 @@ export function downloadBackup({ clusterId }) {
   confirmAction({
     title: 'Download a backup?',
     body: html`<p>The file contains all keys, their history, and the users with their password hashes. It is not encrypted.</p>
-      <p class="muted">The console downloads up to 1 GiB. For more, use <code>jangada snapshot save</code>.</p>`,
+      <p class="muted">The console downloads up to 1 GiB. For more, use <code>jangada snapshot save</code>.</p>
+      <label class="check"><input type="checkbox" name="local"> Accept this member's own state, which may lack acknowledged writes</label>`,
     label: 'Download',
     cancellable: true,
-    run: async ({ signal, showProgress }) => {
-      const file = await receive(signal, showProgress).catch((error) => {
+    run: async ({ field, signal, showProgress }) => {
+      const file = await receive(field('local') !== '', signal, showProgress).catch((error) => {
         throw new Error(`no file was saved: ${describeError(error)}`);
       });
       const name = `jangada-${clusterId}-${new Date().toISOString().replace(/[-:]|\.\d+/g, '')}.db`;
@@ -35,15 +36,16 @@ export function downloadBackup({ clusterId }) {
 }
 
 /**
+ * @param {boolean} local whether the member may send a backup without a quorum
  * @param {AbortSignal} signal
  * @param {(text: string) => void} showProgress
  */
-async function receive(signal, showProgress) {
+async function receive(local, signal, showProgress) {
   const parts = [];
   let chunks = [];
   let receivedBytes = 0;
   let remainingBytes = Infinity;
-  for await (const response of stream('maintenance/snapshot', {}, signal)) {
+  for await (const response of stream('maintenance/snapshot', {}, signal, { 'jangada-backup-local': String(local) })) {
     const chunk = fromBase64(response.blob);
     chunks.push(chunk);
     receivedBytes += chunk.length;
