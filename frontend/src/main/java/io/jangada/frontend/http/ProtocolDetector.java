@@ -94,8 +94,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
                     context,
                     List.of(handler, new ProtocolDetector(connection, settings, true, null)));
             if (connection.compact) {
-                // The handler has now read the input, which is usually the whole hello.
-                SessionTickets.withhold(handler.engine());
+                // The handler gets the input, usually the whole hello, when this method returns.
+                context.executor().execute(() -> SessionTickets.withhold(handler.engine()));
             }
         } else if (in.readableBytes() >= Integer.BYTES) {
             if (in.getInt(in.readerIndex()) == HTTP2_PREFACE) {
