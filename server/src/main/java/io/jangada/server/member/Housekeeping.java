@@ -122,6 +122,14 @@ final class Housekeeping implements AutoCloseable {
         }
     }
 
+    /** Logs the ready line at once, or later in a standby that has no copy yet. */
+    void announceReady() {
+        ReadyLog log = new ReadyLog(replica.standby());
+        if (!log.tryAnnounce()) {
+            background.newSlot("awaiting the first copy").start(log);
+        }
+    }
+
     /** Waits until the member's attributes are published. Returns false if that failed. */
     boolean publishAttributes() {
         return publisher.publish().join();

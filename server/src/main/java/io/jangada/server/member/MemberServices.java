@@ -85,11 +85,6 @@ import java.util.stream.Stream;
 final class MemberServices implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MemberServer.class.getName());
     private static final long READY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-
-    /** Tools wait for etcd's text, so no other line may contain it. */
-    private static final String READY = "ready to serve client requests";
-
-    private static final String NOT_READY = "not ready to serve clients yet: ";
     private static final long NOT_READY_LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final MemberState state;
@@ -337,14 +332,14 @@ final class MemberServices implements AutoCloseable {
                 state.tokens.markCaughtUp();
                 ready = true;
                 updateHealth();
-                announceReady();
+                housekeeping.announceReady();
                 return true;
             }
             if (System.nanoTime() - lastLogNanos >= NOT_READY_LOG_INTERVAL_NANOS) {
                 lastLogNanos = System.nanoTime();
                 Readiness readiness = replica.readiness().current();
                 String message =
-                        NOT_READY
+                        ReadyLog.NOT_READY
                                 + (readiness.isReady()
                                         ? "its name and client URLs are not published"
                                         : readiness.reason());
@@ -354,27 +349,6 @@ final class MemberServices implements AutoCloseable {
             LockSupport.parkNanos(READY_POLL_NANOS);
         }
         return false;
-    }
-
-    /** A standby serves no key before its first copy, which can take hours. */
-    private void announceReady() {
-        String missing = replica.standby().missingCopy();
-        if (missing == null) {
-            LOG.log(Level.INFO, READY);
-            return;
-        }
-        LOG.log(Level.INFO, NOT_READY + missing);
-        Thread.ofVirtual().name("jangada-first-copy").start(this::announceFirstCopy);
-    }
-
-    private void announceFirstCopy() {
-        while (!stopping) {
-            if (replica.standby().missingCopy() == null) {
-                LOG.log(Level.INFO, READY);
-                return;
-            }
-            LockSupport.parkNanos(READY_POLL_NANOS);
-        }
     }
 
     private void followReadiness() {
