@@ -146,9 +146,9 @@ public final class RaftHostBuilder<R> {
 
     /**
      * Sets the file with a secret that all hosts share, which is read at the start: one word of 32
-     * to 1,024 ASCII characters. Without TLS, hosts need it to create, move and delete each other's
-     * replicas, unless they can read each other's directories. {@code jangada raft --secret-file}
-     * takes it too.
+     * to 1,024 ASCII characters. A file that every user can read is refused. Without TLS, hosts
+     * need it to create, move and delete each other's replicas, unless they can read each other's
+     * directories. {@code jangada raft --secret-file} takes it too.
      */
     public RaftHostBuilder<R> adminSecret(Path file) {
         this.administration = administration.withSharedSecret(file);

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -95,6 +96,7 @@ final class HostSecretTest extends HostTestBase {
 
     private void startWith(String address, String secret) throws IOException {
         Path file = Files.writeString(root.resolve("shared"), secret);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         hosts.put(address, builder(address).adminSecret(file).start());
     }
 
@@ -109,5 +111,14 @@ final class HostSecretTest extends HostTestBase {
                     .withMessageContainingAll("adminSecret", "32 to 1024");
         }
         startWith(a, "x".repeat(1024));
+    }
+
+    @Test
+    void refusesASharedSecretThatEveryUserCanRead() throws IOException {
+        Path file = Files.writeString(root.resolve("open"), "x".repeat(32));
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        assertThatIOException()
+                .isThrownBy(() -> builder(a).adminSecret(file).start())
+                .withMessageContainingAll("adminSecret", "chmod o-r");
     }
 }

@@ -241,6 +241,9 @@ final class RaftEndpoint {
             return null;
         }
         require(
+                !secretFile.toString().isEmpty(),
+                "--secret-file or JANGADA_RAFT_SECRET_FILE is empty; give it a value or remove it");
+        require(
                 authority == null,
                 "--secret-file is for a member without TLS, so it excludes --cacert");
         try {

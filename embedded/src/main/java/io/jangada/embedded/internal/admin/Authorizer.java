@@ -18,6 +18,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.util.Objects;
@@ -76,7 +77,11 @@ public final class Authorizer {
 
     private static AdminSecret readShared(Path file) throws IOException {
         try {
-            return AdminSecret.read(file);
+            AdminSecret secret = AdminSecret.read(file);
+            if (SecretFile.permissionsOf(file).contains(PosixFilePermission.OTHERS_READ)) {
+                throw new IOException("every user can read " + file + "; run chmod o-r on it");
+            }
+            return secret;
         } catch (IOException unusable) {
             throw new IOException("adminSecret: " + ExceptionMessages.describe(unusable), unusable);
         }
@@ -121,7 +126,7 @@ public final class Authorizer {
             requireProof(
                     caller.proof(),
                     () -> endpointsOf(caller, self).map(Challenge::subjectOf),
-                    "run the command as the owner of that file, or name a copy of it with"
+                    "run the command as the owner of that file, or name a current copy with"
                             + " --secret-file. --endpoint must be this member's own address, not a"
                             + " forwarded port");
         } else if (!isTrusted(caller.certificate(), Stream.ofNullable(self))) {

@@ -14,6 +14,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /** The file in a data directory that holds the {@link AdminSecret} of its process. */
@@ -48,13 +49,13 @@ public record SecretFile(Path directory) implements SecretStore {
     }
 
     private static boolean isPrivate(Path file) throws IOException {
+        return PosixFilePermissions.fromString("rwx------").containsAll(permissionsOf(file));
+    }
+
+    /** Empty on a file system without POSIX permissions. */
+    static Set<PosixFilePermission> permissionsOf(Path file) throws IOException {
         var posix = Files.getFileAttributeView(file, PosixFileAttributeView.class);
-        return posix == null
-                || Set.of(
-                                PosixFilePermission.OWNER_READ,
-                                PosixFilePermission.OWNER_WRITE,
-                                PosixFilePermission.OWNER_EXECUTE)
-                        .containsAll(posix.readAttributes().permissions());
+        return posix == null ? Set.of() : posix.readAttributes().permissions();
     }
 
     @Override
