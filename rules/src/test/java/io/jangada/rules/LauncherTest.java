@@ -518,6 +518,16 @@ final class LauncherTest {
     }
 
     @Test
+    void ownLimitAboveThatOfAnAncestorClaimsNothing() throws Exception {
+        joinCgroup("0::/a/b");
+        sandbox.write("system/sys/fs/cgroup/a/memory.max", (1024L << 20) + "\n");
+        sandbox.write("system/sys/fs/cgroup/a/b/memory.max", (3000L << 20) + "\n");
+        assertThat(heapFlags(run("server"))).containsExactly("-Xmx200m");
+        sandbox.write("system/sys/fs/cgroup/a/b/memory.max", (1024L << 20) + "\n");
+        assertThat(heapFlags(run("server"))).containsExactly("-Xmx472m");
+    }
+
+    @Test
     void toolHasTheHeapOfAStoreInMemory() throws Exception {
         joinCgroup("0::/");
         assertThat(heapFlags(run("verify"))).isEmpty();
