@@ -55,7 +55,9 @@ final class ConnectionDiagnosisTest {
             CallException failure =
                     catchThrowableOfType(
                             CallException.class,
-                            () -> client.snapshot(endpoint, Duration.ofMinutes(1), (_, _) -> {}));
+                            () ->
+                                    client.snapshotLocal(
+                                            endpoint, Duration.ofMinutes(1), null, (_, _) -> {}));
             assertThat(failure)
                     .message()
                     .startsWith(endpoint + ": ")

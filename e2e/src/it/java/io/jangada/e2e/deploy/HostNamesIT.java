@@ -117,7 +117,7 @@ final class HostNamesIT {
         command.add("--initial-advertise-peer-urls=" + peerUrls.get(index));
         command.add("--initial-cluster=m0=" + peerUrls.get(0) + ",m1=" + peerUrls.get(1));
         command.add("--peer-trusted-ca-file=" + file("crt"));
-        for (String side : List.of("--", "--peer-")) {
+        for (String side : index == 0 ? List.of("--", "--peer-") : List.of("--peer-")) {
             command.add(side + "cert-file=" + file("crt"));
             command.add(side + "key-file=" + file("key"));
         }

@@ -89,7 +89,7 @@ final class FlagValuesTest {
                     log-level | dpanic | error
                     log-level | warning | warn
                     log-outputs | file:///var/log/a,default | [/var/log/a, stderr]
-                    cors | http://a:1, HTTP://b_c:2 | [http://a:1, http://b_c:2]
+                    cors | http://a:1, HTTP://b_c:2 | [HTTP://b_c:2, http://a:1]
                     initial-cluster | ,default=http://localhost:2380, | default=http://localhost:2380
                     initial-cluster | default=http://localhost:2380,=http://b:1 | =http://b:1,default=http://localhost:2380
                     listen-peer-urls | http://127.0.0.1:1, http://127.0.0.1:1 | [http://127.0.0.1:1]

@@ -29,6 +29,7 @@ import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.api.internal.BackupMetadata;
 import io.jangada.api.jangadapb.KeyListRequest;
 import io.jangada.api.v3lockpb.LockGrpc;
 import io.jangada.api.v3lockpb.LockRequest;
@@ -240,8 +241,10 @@ final class ClientSteeringTest {
                         "jangadapb.Keys/List",
                                 KeyListRequest.newBuilder().setSerializable(true).build());
         ManagedChannel single = connect(member, GO);
+        Metadata ownState = new Metadata();
+        ownState.put(BackupMetadata.LOCAL, "true");
         local.forEach((method, request) ->
-                assertThat(RawCalls.grpc(single, method, new Metadata(), request).join())
+                assertThat(RawCalls.grpc(single, method, ownState, request).join())
                         .as(method)
                         .matches(Status::isOk));
 
