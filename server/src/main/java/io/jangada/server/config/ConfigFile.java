@@ -60,7 +60,7 @@ final class ConfigFile {
         this.yaml = new YamlFile(file);
     }
 
-    /** Returns the settings in {@code file} that have a value. Two keys may give the same one. */
+    /** Returns the settings in {@code file}, with empty ones. Two keys may give the same one. */
     static List<Setting> read(String file, List<String> warnings) throws StartupException {
         return new ConfigFile(file, warnings).read();
     }
@@ -168,7 +168,8 @@ final class ConfigFile {
             }
         }
         String text = asFlagValue(flag, String.join(",", items));
-        if (!text.isEmpty()) {
+        // Only a key without any value, as in etcd's sample file, is not set.
+        if (!text.isEmpty() || (isEmpty(value) && !isNull(value))) {
             // A common name may contain a comma.
             boolean keepsItems = value instanceof SequenceNode && flag.endsWith("-allowed-cn");
             settings.add(new Setting(flag, text, origin(path), keepsItems ? items : List.of()));
@@ -194,6 +195,10 @@ final class ConfigFile {
             case "no", "n", "off", "false" -> "false";
             default -> text;
         };
+    }
+
+    private static boolean isNull(Node value) {
+        return value instanceof ScalarNode scalar && YamlFile.isNull(scalar);
     }
 
     private static boolean isEmpty(Node value) {

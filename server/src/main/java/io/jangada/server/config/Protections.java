@@ -50,6 +50,16 @@ final class Protections {
                             List.of(ServerFlags.BACKUP_TO), List.of(ServerFlags.BACKUP_KEY_FILE)),
                     new Feature(List.of(ServerFlags.FOLLOW), List.of(ServerFlags.FOLLOW_CACERT)));
 
+    /** An empty one of these is harmless or checked below, but a second value would undo it. */
+    private static final List<Flag<?>> RESTRICTIONS =
+            List.of(
+                    ServerFlags.AUTH_TOKEN,
+                    ServerFlags.CIPHER_SUITES,
+                    ServerFlags.CORS,
+                    ServerFlags.FOLLOW,
+                    ServerFlags.HOST_WHITELIST,
+                    ServerFlags.STATUS_REQUIRES_LOGIN);
+
     /** Without one of these, a new member starts another cluster than the intended one. */
     private static final List<Flag<?>> FOUNDING =
             List.of(
@@ -79,8 +89,10 @@ final class Protections {
         return PROTECTIONS.stream().flatMap(feature -> feature.settings.stream());
     }
 
-    static boolean isProtection(String name) {
-        return all().anyMatch(flag -> flag.name().equals(name));
+    /** Whether a later flag may give the setting another value. */
+    static boolean mayBeReplaced(String name) {
+        return Stream.concat(all(), RESTRICTIONS.stream())
+                .noneMatch(flag -> flag.name().equals(name));
     }
 
     /**

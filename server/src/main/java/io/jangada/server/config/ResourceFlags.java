@@ -64,7 +64,7 @@ record ResourceFlags(Flags flags, List<String> warnings) {
         }
         if (isHeapDerived && limitBytes > 0 && limitBytes < MemoryBudget.BYTES_MIN) {
             throw new StartupException(
-                    "the memory limit of %d bytes is too small for --%s: %s; raise the limit of the container or service"
+                    "the memory limit of %d bytes is too small for --%s: %s; raise the limit of the container, or the service's MemoryMax= and MemoryHigh="
                             .formatted(limitBytes, MemoryBudget.FLAG, needs));
         }
         if (wanted == 0) {

@@ -43,7 +43,7 @@ final class SettingsReader {
             add(variable, false);
         }
         for (Setting flag : flags) {
-            add(flag, !flag.text().isEmpty() && !Protections.isProtection(flag.name()));
+            add(flag, !flag.text().isEmpty() && Protections.mayBeReplaced(flag.name()));
         }
         applied.remove(ServerFlags.VERSION.name());
         Setting file = applied.get(ServerFlags.CONFIG_FILE.name());
@@ -51,7 +51,9 @@ final class SettingsReader {
         if (file != null) {
             for (Setting key : ConfigFile.read(file.text(), warnings)) {
                 add(key, false);
-                inFile.put(key.name(), key.text());
+                if (!key.text().isEmpty()) {
+                    inFile.put(key.name(), key.text());
+                }
             }
         }
         Variables.checkUnknown(environment, applied, warnings);

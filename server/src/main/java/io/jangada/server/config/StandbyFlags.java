@@ -91,8 +91,16 @@ final class StandbyFlags {
         } catch (IllegalArgumentException malformed) {
             throw new StartupException("--follow: " + malformed.getMessage());
         }
-        if (flags.get(ServerFlags.SECURE)
-                && !endpoints.stream().allMatch(SourceSettings.Endpoint::isTls)) {
+        if (endpoints.stream().allMatch(SourceSettings.Endpoint::isTls)) {
+            return endpoints;
+        }
+        for (Flag<?> flag : List.of(ServerFlags.FOLLOW_CACERT, ServerFlags.FOLLOW_CERT)) {
+            if (flags.isSet(flag)) {
+                throw new StartupException(
+                        flag + " would have no effect on an endpoint of --follow without https");
+            }
+        }
+        if (flags.get(ServerFlags.SECURE)) {
             throw new StartupException("--secure: every endpoint of --follow must use https");
         }
         return endpoints;

@@ -7,11 +7,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Reads the server's settings from the environment. Other programs share it, so an unknown variable
@@ -38,16 +36,17 @@ public final class Variables {
     private static final Pattern WORDS =
             Pattern.compile("(?is)[^a-z0-9]*(?:export\\s+)?(etcd|jangada|[a-z]+)([^0-9].*)");
 
-    /** An unknown variable with one of these words after a product may protect or locate data. */
-    private static final Set<String> CRITICAL_WORDS =
-            Set.of(
-                    """
-                    allowed audit auth authentication backup ca cacert cafile cert certfile \
-                    certificate certs cipher ciphers cluster conf config cors crl data dir \
-                    directory discovery follow https jwt key keyfile listen mtls password secure \
-                    security sse ssl storage tls token trusted wal whitelist\
-                    """
-                            .split(" ", -1));
+    /** An unknown variable with one of these after a product may protect or locate data. */
+    private static final Pattern CRITICAL_WORD =
+            Pattern.compile(
+                    "allowed|audit|auth|backup|cert|cipher|cluster|conf|data|discovery|follow|https"
+                        + "|jwt|listen|login|password|secur|storage|tls|token|trust|whitelist"
+                        + "|(?<![a-z])(ca|cors|crl|cn|db|dir|directory|key|sse|ssl|wal)(file|path)?(?![a-z])");
+
+    /** Debian's etcd passes this variable's flags on to the member, and Jangada's unit does not. */
+    private static final String DEBIAN_FLAGS = "DAEMON_ARGS";
+
+    private static final Pattern FLAG = Pattern.compile("(?<!\\S)--([a-z-]+)");
 
     private Variables() {}
 
@@ -88,6 +87,9 @@ public final class Variables {
                     || OWN.matcher(variable).matches()) {
                 continue;
             }
+            if (variable.startsWith(PREFIX) || variable.equals(DEBIAN_FLAGS)) {
+                refuseLostFlags(variable, entry.getValue(), applied);
+            }
             String unknown =
                     "environment variable " + visible(variable) + " is not a known setting";
             String flag = resembledFlag(variable).orElse(null);
@@ -104,6 +106,19 @@ public final class Variables {
                                 + " correct or unset it");
             } else if (variable.startsWith(PREFIX)) {
                 warnings.add(unknown);
+            }
+        }
+    }
+
+    /** A start script may have put the flags in a variable on the command line. */
+    private static void refuseLostFlags(String variable, String text, Map<String, Setting> applied)
+            throws StartupException {
+        for (Matcher found = FLAG.matcher(text); found.find(); ) {
+            String flag = KnownFlags.canonicalName(found.group(1));
+            if (KnownFlags.isSupported(flag) && !applied.containsKey(flag)) {
+                throw new StartupException(
+                        "%s holds the flag --%s, which a member does not read there; set %s"
+                                .formatted(visible(variable), flag, variableOf(flag)));
             }
         }
     }
@@ -133,7 +148,7 @@ public final class Variables {
         return words.matches()
                 && PRODUCTS.contains(words.group(1))
                 && !words.group(2).matches("[cu]tl.*")
-                && Stream.of(words.group(2).split("[^a-z]+")).anyMatch(CRITICAL_WORDS::contains);
+                && CRITICAL_WORD.matcher(words.group(2)).find();
     }
 
     /** A terminal shows neither a byte order mark nor a space at the end of a name. */

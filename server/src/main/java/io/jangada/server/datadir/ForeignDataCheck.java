@@ -64,11 +64,36 @@ public final class ForeignDataCheck {
                     etcd + ". " + MigrationAdvice.of(flags, target, findEtcdDatabase(dataDir)));
         }
         refuseJournal(dataDir, "Give the server a --data-dir of its own");
-        if (!flags.isSet(ServerFlags.DATA_DIR)
-                && !flags.isSet(ServerFlags.FOLLOW)
+        if (!flags.isSet(ServerFlags.FOLLOW)
                 && flags.get(ServerFlags.INITIAL_CLUSTER_STATE).equals("new")) {
-            refuseOtherDefault(flags, dataDir, Path.of("").toAbsolutePath());
+            refuseMemberBelow(dataDir);
+            if (!flags.isSet(ServerFlags.DATA_DIR)) {
+                refuseOtherDefault(flags, dataDir, Path.of("").toAbsolutePath());
+            }
         }
+    }
+
+    /** The flag may name a volume, and the member's directory be one level below. */
+    private static void refuseMemberBelow(Path dataDir) throws StartupException {
+        for (Path child : listIfReadable(dataDir)) {
+            if (hasOwnData(child)) {
+                throw wouldStartEmpty(dataDir, child, "name that in --data-dir, or move it away");
+            }
+        }
+    }
+
+    private static List<Path> listIfReadable(Path directory) {
+        try {
+            return list(directory);
+        } catch (IOException _) {
+            return List.of(); // A member could not use what is in it either.
+        }
+    }
+
+    private static StartupException wouldStartEmpty(Path dataDir, Path other, String advice) {
+        return new StartupException(
+                "this member would start an empty cluster in %s, but %s holds the data of a member; %s"
+                        .formatted(dataDir, other, advice));
     }
 
     /**
@@ -79,13 +104,7 @@ public final class ForeignDataCheck {
      */
     static void refuseOtherDefault(Flags flags, Path dataDir, Path here) throws StartupException {
         String etcdDefault = flags.text(ServerFlags.NAME) + ".etcd";
-        List<Path> neighbours;
-        try {
-            neighbours = list(here);
-        } catch (IOException _) {
-            return; // The member has no default directory in a folder that it cannot read.
-        }
-        for (Path other : Stream.concat(Stream.of(here), neighbours.stream()).toList()) {
+        for (Path other : Stream.concat(Stream.of(here), listIfReadable(here).stream()).toList()) {
             String name = here.relativize(other).toString();
             boolean isCandidate =
                     name.isEmpty()
@@ -94,11 +113,8 @@ public final class ForeignDataCheck {
             if (name.equals(etcdDefault)
                     ? Files.isDirectory(other.resolve(DataDirectory.MEMBER))
                     : isCandidate && hasOwnData(other)) {
-                throw new StartupException(
-                        ("this member would start an empty cluster in %s, but %s holds the data of"
-                                        + " a member; check --name, or set --data-dir to the one"
-                                        + " that you mean")
-                                .formatted(dataDir, other));
+                throw wouldStartEmpty(
+                        dataDir, other, "check --name, or set --data-dir to the one that you mean");
             }
         }
     }

@@ -74,6 +74,32 @@ final class DroppedSettingsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "secure: ''",
+                "data-dir: \"\"",
+                "follow: []",
+                "backup-to: /b\nbackup-key-file: ''",
+                "client-transport-security: {auto-tls: true, trusted-ca-file: ''}",
+                "peer-transport-security: {auto-tls: true, allowed-cn: []}"
+            })
+    void refusesWhatATemplateLeavesOfAnUnsetVariable(String text) {
+        assertThatThrownBy(() -> load(file(text), "")).hasMessageContaining("member.yml is empty");
+    }
+
+    @Test
+    void followsNoPlaintextSourceWithCertificates() {
+        assertThatThrownBy(() -> load("--follow=a:1,http://b:1;--follow-cacert=ca", ""))
+                .hasMessageStartingWith("--follow-cacert would have no effect");
+    }
+
+    @Test
+    void foundsNoClusterOneLevelAboveAMember() throws Exception {
+        assertThatThrownBy(() -> load("--data-dir=" + homes, ""))
+                .hasMessageContaining(member() + " holds the data of a member");
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "secure: false, --secure, '', --secure and secure in",
         "data-dir: a, '', ETCD_DATA_DIR=b, ETCD_DATA_DIR and data-dir in",
@@ -138,6 +164,14 @@ final class DroppedSettingsTest {
                     '' | ETCD_CA_FILE=ca | ETCD_CA_FILE is not a known setting
                     '' | JANGADA_CA_FILE=ca | JANGADA_CA_FILE is not a known setting
                     '' | JANGADA_SSE=AES256 | JANGADA_SSE is not a known setting
+                    '' | ETCD_DATAPATH=d | ETCD_DATAPATH is not a known setting
+                    '' | ETCD_DB_PATH=d | ETCD_DB_PATH is not a known setting
+                    '' | ETCD_CAPATH=d | ETCD_CAPATH is not a known setting
+                    '' | ETCD_CLIENTAUTH=1 | ETCD_CLIENTAUTH is not a known setting
+                    '' | ETCD_OPTS=--secure | ETCD_OPTS holds the flag --secure
+                    --name=a | DAEMON_ARGS=--name a --secure | holds the flag --secure
+                    --follow=a:1;--follow=b:1 | '' | --follow is given twice
+                    --host-whitelist=* | ETCD_HOST_WHITELIST=a | give different values
                     '' | ETCD_DATA_PATH=d | ETCD_DATA_PATH is not a known setting
                     '' | ETCD_ROOT_PASSWORD=p | ETCD_ROOT_PASSWORD is not a known setting
                     """)
