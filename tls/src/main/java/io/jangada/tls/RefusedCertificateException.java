@@ -21,8 +21,15 @@ public final class RefusedCertificateException extends CertificateException {
     private final Reason reason;
 
     RefusedCertificateException(Reason reason, X509Certificate certificate, String defect) {
-        super("the certificate of " + certificate.getSubjectX500Principal() + " " + defect);
+        super("the certificate " + describe(certificate) + " " + defect);
         this.reason = reason;
+    }
+
+    private static String describe(X509Certificate certificate) {
+        String subject = certificate.getSubjectX500Principal().toString();
+        return subject.isEmpty()
+                ? "with the serial number %x".formatted(certificate.getSerialNumber())
+                : "of " + subject;
     }
 
     public Reason reason() {

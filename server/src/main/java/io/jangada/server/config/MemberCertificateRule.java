@@ -62,6 +62,10 @@ public final class MemberCertificateRule implements Trust.CallerRule {
         X509Certificate caller = chain.getFirst();
         X509Certificate model = own.certificate();
         List<String> hosts = updateHosts();
+        // An application on a member's host may have a certificate that names this host.
+        if (Trust.allowsServer(model) && !Trust.allowsServer(caller) && opensClientPort(chain)) {
+            return refusal("it lacks serverAuth and opens the client port");
+        }
         if (namesAny(caller, hosts) || Names.areSame(caller, model)) {
             return null;
         }
@@ -72,10 +76,12 @@ public final class MemberCertificateRule implements Trust.CallerRule {
                 Names.hasHosts(caller) == Names.hasHosts(model)
                         && (rolesAreSeparate || !hostsIdentifyMembers)
                         && !opensClientPort(chain);
-        return accepted
-                ? null
-                : "it names no member's host, so it may be a client's; if it is a member's, set "
-                        + ServerFlags.PEER_CERT_ALLOWED_CN;
+        return accepted ? null : refusal("it names no member's host");
+    }
+
+    private static String refusal(String sign) {
+        return "%s, so it may be a client's; if it is a member's, set %s"
+                .formatted(sign, ServerFlags.PEER_CERT_ALLOWED_CN);
     }
 
     /** A caller could show the client port a longer chain than it shows here. */

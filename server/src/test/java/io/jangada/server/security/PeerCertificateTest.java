@@ -122,7 +122,7 @@ final class PeerCertificateTest {
             textBlock =
                     """
                     member1   |       |  | member2 outgoing2 | app app-both app-host server
-                    member1   | ca    |  | member2 outgoing2 | app app-both app-host server
+                    member1   | ca    |  | member2 | outgoing2 app app-both app-host server
                     member1   | other |  | member2 outgoing2 server | app app-both
                     member1   | ca    | --secure | member2 server | app app-both app-host
                     member1   |       | --peer-skip-client-san-verification | member2 | app app-both app-host server
@@ -173,7 +173,7 @@ final class PeerCertificateTest {
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({"member1, outgoing2", "hostless1, hostless1"})
+    @CsvSource({"member1, member2", "outgoing1, outgoing2", "hostless1, hostless1"})
     void membersConnectAndClientsDoNot(String first, String second) throws Exception {
         try (TestMember one = TestMember.launch(flags(1, first, "ca"));
                 TestMember two = TestMember.launch(flags(2, second, "ca"))) {
