@@ -11,6 +11,7 @@ import io.netty.util.NetUtil;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Keeps the pages of other sites away from a member's plain HTTP. Such a page either shows its own
@@ -22,6 +23,10 @@ import java.util.Set;
  */
 public record BrowserGuard(Set<String> origins, Set<String> hosts, boolean refusesAllForeignHosts) {
     private static final String ALL = "*";
+
+    /** A name that no site can register, such as a machine's own or host.docker.internal. */
+    private static final Pattern PRIVATE_NAME =
+            Pattern.compile("[^.]+|.*\\.(localdomain|internal)");
 
     /** The guard of a member that has no names, and lets no other origin in. */
     public static final BrowserGuard DEFAULT = new BrowserGuard(Set.of(), Set.of(), false);
@@ -53,21 +58,26 @@ public record BrowserGuard(Set<String> origins, Set<String> hosts, boolean refus
 
     private boolean isForeign(String host) {
         return !host.isEmpty()
-                && !host.equals("localhost")
+                && !("." + host).endsWith(".localhost")
                 && !NetUtil.isValidIpV4Address(host)
                 && !NetUtil.isValidIpV6Address(host)
                 && !hosts.contains(host)
                 && !hosts.contains(ALL);
     }
 
-    /** Programs use names that a member cannot know, such as a Service's, but not for loopback. */
+    /**
+     * Programs use names that a member cannot know, such as a Service's, but for loopback no public
+     * one.
+     */
     private boolean refusesForeignHost(RequestSender sender) {
         if (refusesAllForeignHosts) {
             return true;
         }
         return sender.isBrowser()
                 ? !sender.hasUsedHttps()
-                : sender.loopbackListener() && !sender.isProxy();
+                : sender.loopbackListener()
+                        && !sender.isProxy()
+                        && !PRIVATE_NAME.matcher(sender.host()).matches();
     }
 
     private boolean isListed(String origin) {

@@ -56,6 +56,11 @@ final class BrowserGuardTest {
                     403 | tls | any.example:2379 | origin=http://any.example:2379
                     403 | tls | any.example:2379 | origin=https://other.example
                     421 | loopback | other.example |
+                    200 | loopback | db1:2379 |
+                    200 | loopback | host.docker.internal:2379 |
+                    421 | loopback | db1:2379 | origin=http://db1:2379
+                    200 | loopback | etcd.localhost | origin=http://etcd.localhost
+                    421 | loopback | notlocalhost | origin=http://notlocalhost
                     421 | loopback | localhost.other.example |
                     421 | loopback | 127.0.0.1.other.example |
                     200 | loopback | proxy.example | x-forwarded-for=10.0.0.1
