@@ -476,9 +476,9 @@ final class LauncherTest {
     @ParameterizedTest
     @CsvSource({
         "0::/a/b, a/b/memory.max, 1024, -Xmx472m",
-        "0::/a/b, a/memory.max, 8192, -Xmx4248m",
+        "0::/a/b, a/b/memory.max, 8192, -Xmx4248m",
         "0::/a/b, a/b/memory.high, 1024, -Xmx472m",
-        "0::/a/b, a/memory.high, 1024, -Xmx472m",
+        "0::/a/b, a/memory.high, 384, -Xmx136m",
         "0::/, memory.max, 512, -Xmx200m",
         "0::/, memory.max, 384, -Xmx136m",
         "0::/, memory.max, 100, -Xmx64m",

@@ -76,7 +76,8 @@ public final class ForeignDataCheck {
     /** The flag may name a volume, and the member's directory be one level below. */
     private static void refuseMemberBelow(Path dataDir) throws StartupException {
         for (Path child : listIfReadable(dataDir)) {
-            if (hasOwnData(child)) {
+            boolean movedAside = String.valueOf(child.getFileName()).startsWith(PodDirectory.KEPT);
+            if (hasOwnData(child) && !movedAside) {
                 throw wouldStartEmpty(dataDir, child, "name that in --data-dir, or move it away");
             }
         }

@@ -34,7 +34,7 @@ public record PodDirectory(ServerConfig config) {
      * Starts the name of a data directory, inside this one, with a {@code member/} that was moved
      * aside.
      */
-    private static final String KEPT = "kept-";
+    static final String KEPT = "kept-";
 
     PodVolume read() throws StartupException {
         Path path = config.dataDir();
