@@ -1,5 +1,6 @@
 package io.jangada.server.cli;
 
+import io.jangada.api.internal.AsciiTable;
 import io.jangada.backup.SnapshotStatus;
 
 import java.util.List;
@@ -71,19 +72,6 @@ public final class BackupStatusFormatter {
     }
 
     private static String table(List<String> row) {
-        StringBuilder rule = new StringBuilder("+");
-        StringBuilder head = new StringBuilder("|");
-        StringBuilder cells = new StringBuilder("|");
-        for (int i = 0; i < row.size(); i++) {
-            String title = COLUMNS.get(i);
-            int width = Math.max(title.length(), row.get(i).length());
-            int gap = width - title.length();
-            rule.append("-".repeat(width + 2)).append('+');
-            head.append(' ').append(" ".repeat(gap / 2)).append(title);
-            head.append(" ".repeat(gap - gap / 2)).append(" |");
-            cells.append(' ').append(" ".repeat(width - row.get(i).length()));
-            cells.append(row.get(i)).append(" |");
-        }
-        return "%s\n%s\n%s\n%s\n%s\n".formatted(rule, head, rule, cells, rule);
+        return AsciiTable.format(COLUMNS.subList(0, row.size()), List.of(row), String::length);
     }
 }

@@ -1,5 +1,6 @@
 package io.jangada.client.cli.output;
 
+import io.jangada.api.internal.AsciiTable;
 import io.jangada.client.KeyListing;
 import io.jangada.client.KeyUsage;
 import io.jangada.client.Members;
@@ -7,7 +8,6 @@ import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
 
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * Prints results for {@code --write-out=table}, as ASCII tables. Only listings support this format.
@@ -49,35 +49,7 @@ public record TablePrinter(CommandConsole console, boolean hex) implements Resul
     }
 
     private void table(List<String> head, List<List<String>> rows) {
-        List<Integer> widths =
-                IntStream.range(0, head.size()).mapToObj(i -> width(head, rows, i)).toList();
-        StringBuilder rule = new StringBuilder("+");
-        widths.forEach(width -> rule.append("-".repeat(width + 2)).append('+'));
-        rule.append('\n');
-        StringBuilder table = new StringBuilder(rule).append('|');
-        for (int i = 0; i < head.size(); i++) {
-            int gap = widths.get(i) - length(head.get(i));
-            table.append(' ').append(" ".repeat(gap / 2)).append(head.get(i));
-            table.append(" ".repeat(gap - gap / 2)).append(" |");
-        }
-        table.append('\n').append(rule);
-        for (List<String> row : rows) {
-            table.append('|');
-            for (int i = 0; i < row.size(); i++) {
-                int gap = widths.get(i) - length(row.get(i));
-                table.append(' ').append(" ".repeat(gap)).append(row.get(i)).append(" |");
-            }
-            table.append('\n');
-        }
-        console.out(table.append(rule).toString());
-    }
-
-    private static int width(List<String> head, List<List<String>> rows, int column) {
-        int widest = length(head.get(column));
-        for (List<String> row : rows) {
-            widest = Math.max(widest, length(row.get(column)));
-        }
-        return widest;
+        console.out(AsciiTable.format(head, rows, TablePrinter::length));
     }
 
     /** Returns the display width, counted in code points. */
