@@ -18,6 +18,7 @@ public final class ProgressLine implements AutoCloseable {
     private static final long INITIAL_DELAY_NANOS = 1_000_000_000L;
     private static final long UPDATE_INTERVAL_NANOS = 200_000_000L;
     private static final long LOG_INTERVAL_NANOS = 30_000_000_000L;
+    private static final int STDERR = 2;
     private static final String ERASE_LINE = "\r\033[K";
 
     private final LongSupplier nanoTime;
@@ -46,7 +47,7 @@ public final class ProgressLine implements AutoCloseable {
      */
     @SuppressWarnings("SystemOut")
     public static ProgressLine onStderr() {
-        return isStderrTerminal() ? onTerminal() : inLog(System::nanoTime, System.err::print);
+        return isTerminal(STDERR) ? onTerminal() : inLog(System::nanoTime, System.err::print);
     }
 
     static ProgressLine inLog(LongSupplier nanoTime, Consumer<String> log) {
@@ -64,16 +65,17 @@ public final class ProgressLine implements AutoCloseable {
 
     /** Like {@link #onTerminal()}, but writes to standard error through {@code stderr}. */
     public static ProgressLine onTerminal(Consumer<String> stderr) {
-        return onTerminal(isStderrTerminal(), stderr);
+        return onTerminal(isTerminal(STDERR), stderr);
     }
 
     static ProgressLine onTerminal(boolean isTerminal, Consumer<String> stderr) {
         return new ProgressLine(System::nanoTime, isTerminal ? stderr : ignored -> {});
     }
 
-    private static boolean isStderrTerminal() {
+    /** Returns whether a file descriptor of this process, such as 1 for stdout, is a terminal. */
+    public static boolean isTerminal(int descriptor) {
         try {
-            String device = Path.of("/proc/self/fd/2").toRealPath().toString();
+            String device = Path.of("/proc/self/fd/" + descriptor).toRealPath().toString();
             return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty");
         } catch (IOException noProcfs) {
             return false; // Only Linux exposes the device this way.

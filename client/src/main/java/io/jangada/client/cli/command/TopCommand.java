@@ -1,5 +1,6 @@
 package io.jangada.client.cli.command;
 
+import io.jangada.api.internal.ProgressLine;
 import io.jangada.client.Activity;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
@@ -11,8 +12,6 @@ import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
 import io.jangada.client.cli.text.CommandException;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,6 +33,7 @@ public final class TopCommand {
 
     private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
     private static final Duration PAUSE_MARGIN = Duration.ofMillis(50);
+    private static final int STDOUT = 1;
     private static final String CLEAR_SCREEN = "\033[H\033[2J";
 
     private final CommandConsole console;
@@ -66,7 +66,7 @@ public final class TopCommand {
         limit = parseCount(flags, "--limit", 10, ENTRIES_MAX);
         json = settings.format().equals("json");
         hex = settings.hex();
-        refreshes = !json && !flags.isEnabled("--once") && isStdoutTerminal();
+        refreshes = !json && !flags.isEnabled("--once") && ProgressLine.isTerminal(STDOUT);
     }
 
     private static Activity.Order parseOrder(String text) {
@@ -85,15 +85,6 @@ public final class TopCommand {
                     "%s must be from 1 to %d, was %d".formatted(name, max, value));
         }
         return (int) value;
-    }
-
-    private static boolean isStdoutTerminal() {
-        try {
-            String device = Path.of("/proc/self/fd/1").toRealPath().toString();
-            return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty");
-        } catch (IOException noProcfsOrPipe) {
-            return false;
-        }
     }
 
     /** Returns whether every endpoint has responded. */
