@@ -17,7 +17,7 @@ public final class JsonObjectWriter {
 
     private final StringBuilder text = new StringBuilder("{");
 
-    static JsonObjectWriter object() {
+    public static JsonObjectWriter object() {
         return new JsonObjectWriter();
     }
 
@@ -34,13 +34,13 @@ public final class JsonObjectWriter {
     }
 
     /** Writes a field even if its value is zero. Its string form must be JSON. */
-    JsonObjectWriter raw(String name, Object json) {
+    public JsonObjectWriter raw(String name, Object json) {
         text.append(text.length() == 1 ? "" : ",");
         text.append('"').append(name).append("\":").append(json);
         return this;
     }
 
-    JsonObjectWriter number(String name, long value) {
+    public JsonObjectWriter number(String name, long value) {
         return value == 0 ? this : raw(name, Long.toString(value));
     }
 
@@ -60,7 +60,7 @@ public final class JsonObjectWriter {
     }
 
     /** Writes a string field from an ordinary Java string. */
-    JsonObjectWriter string(String name, String characters) {
+    public JsonObjectWriter string(String name, String characters) {
         return characters.isEmpty() ? this : raw(name, quote(characters));
     }
 
@@ -68,7 +68,7 @@ public final class JsonObjectWriter {
         return values.isEmpty() ? this : raw(name, array(values, element));
     }
 
-    static String base64(ByteString value) {
+    public static String base64(ByteString value) {
         return '"' + Base64.getEncoder().encodeToString(value.toByteArray()) + '"';
     }
 

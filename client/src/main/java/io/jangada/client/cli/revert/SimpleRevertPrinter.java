@@ -57,12 +57,8 @@ final class SimpleRevertPrinter extends RevertPrinter {
 
     /** Returns where to begin two values, so that their first difference is shown. */
     private static int offset(ByteString one, ByteString other) {
-        int same = 0;
-        while (same < Math.min(one.size(), other.size())
-                && one.byteAt(same) == other.byteAt(same)) {
-            same++;
-        }
-        return same < VALUE_BYTES_MAX || one.equals(other) ? 0 : same - CONTEXT_BYTES;
+        int first = one.asReadOnlyByteBuffer().mismatch(other.asReadOnlyByteBuffer());
+        return first < VALUE_BYTES_MAX ? 0 : first - CONTEXT_BYTES;
     }
 
     private String state(ByteString value, int offset, long lease) {
