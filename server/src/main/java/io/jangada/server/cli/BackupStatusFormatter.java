@@ -1,22 +1,20 @@
 package io.jangada.server.cli;
 
 import io.jangada.api.internal.AsciiTable;
+import io.jangada.api.internal.ByteSize;
 import io.jangada.backup.SnapshotStatus;
 
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Formats the output of {@code snapshot status} as etcdutl does. A snapshot of etcd before 3.6 has
  * no version, and the tools of its release print none.
  */
-public final class BackupStatusFormatter {
+final class BackupStatusFormatter {
     static final List<String> FORMATS = List.of("simple", "json", "table", "fields");
 
     private static final List<String> COLUMNS =
             List.of("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE", "VERSION");
-    private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB");
-    private static final int THOUSAND = 1000;
 
     private BackupStatusFormatter() {}
 
@@ -54,21 +52,9 @@ public final class BackupStatusFormatter {
                         Integer.toHexString(status.hash()),
                         Long.toString(status.revision()),
                         Long.toString(status.keys()),
-                        formatSize(status.bytes()),
+                        ByteSize.format(status.bytes()),
                         status.version());
         return status.version().isEmpty() ? row.subList(0, row.size() - 1) : row;
-    }
-
-    /** Formats a size in decimal units with at least two significant digits, such as 1.2 kB. */
-    public static String formatSize(long bytes) {
-        double size = bytes;
-        int unit = 0;
-        while (size >= THOUSAND && unit < UNITS.size() - 1) {
-            size /= THOUSAND;
-            unit++;
-        }
-        boolean fraction = unit > 0 && Math.round(size * 10) < 100;
-        return String.format(Locale.ROOT, fraction ? "%.1f" : "%.0f", size) + " " + UNITS.get(unit);
     }
 
     private static String table(List<String> row) {

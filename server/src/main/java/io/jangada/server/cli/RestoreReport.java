@@ -1,7 +1,6 @@
 package io.jangada.server.cli;
 
-import static io.jangada.server.cli.BackupStatusFormatter.formatSize;
-
+import io.jangada.api.internal.ByteSize;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile;
 import io.jangada.database.ImportedImage;
 import io.jangada.node.ClusterVersion;
@@ -41,7 +40,7 @@ record RestoreReport(ServerRestore restore) {
                         state.auth().users().size(),
                         state.auth().permissions().size(),
                         state.auth().enabled() ? "enabled" : "disabled",
-                        formatSize(restore.storeSize().quotaBytes()));
+                        ByteSize.format(restore.storeSize().quotaBytes()));
     }
 
     /** What the operator must know before starting the member; one sentence each. */
@@ -56,7 +55,10 @@ record RestoreReport(ServerRestore restore) {
             warnings.add(
                     ("the store has %s, but the default quota is %s, so the cluster would reject"
                                     + " writes; start every member with --quota-backend-bytes %d")
-                            .formatted(formatSize(store), formatSize(defaultQuotaBytes), wanted));
+                            .formatted(
+                                    ByteSize.format(store),
+                                    ByteSize.format(defaultQuotaBytes),
+                                    wanted));
         }
         if (restore.clusterVersion() > ClusterVersion.INITIAL) {
             String tooFull = space.firstStartWarning(restore.storeSize().dataBytes());

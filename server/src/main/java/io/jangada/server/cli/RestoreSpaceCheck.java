@@ -1,7 +1,6 @@
 package io.jangada.server.cli;
 
-import static io.jangada.server.cli.BackupStatusFormatter.formatSize;
-
+import io.jangada.api.internal.ByteSize;
 import io.jangada.database.StoreSize;
 import io.jangada.embedded.internal.offline.BackupRestorer;
 import io.jangada.node.Seed;
@@ -53,7 +52,9 @@ record RestoreSpaceCheck(Path directory, long freeBytes) {
                                     + " first start up to as much again; free some space, or choose"
                                     + " another --data-dir")
                             .formatted(
-                                    directory, formatSize(freeBytes), formatSize(snapshotBytes)));
+                                    directory,
+                                    ByteSize.format(freeBytes),
+                                    ByteSize.format(snapshotBytes)));
         }
     }
 
@@ -68,6 +69,6 @@ record RestoreSpaceCheck(Path directory, long freeBytes) {
                 : ("the disk of data directory %s has %s free, but the restore and the first start"
                                 + " together need up to %s; free some space before you start the"
                                 + " member")
-                        .formatted(directory, formatSize(freeBytes), formatSize(needed));
+                        .formatted(directory, ByteSize.format(freeBytes), ByteSize.format(needed));
     }
 }

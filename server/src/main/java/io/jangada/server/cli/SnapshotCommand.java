@@ -1,5 +1,6 @@
 package io.jangada.server.cli;
 
+import io.jangada.api.internal.ByteSize;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.backup.BackupFile;
 import io.jangada.backup.RestoreSource;
@@ -137,10 +138,7 @@ public final class SnapshotCommand implements Callable<Integer> {
             throw new StartupException(
                     ("%s: its leases, users or largest record do not fit into a heap of %s; enlarge"
                                     + " the heap, for example with JANGADA_JAVA_OPTS=-Xmx2g")
-                            .formatted(
-                                    file,
-                                    BackupStatusFormatter.formatSize(
-                                            Runtime.getRuntime().maxMemory())));
+                            .formatted(file, ByteSize.format(Runtime.getRuntime().maxMemory())));
         } catch (AccessDeniedException _) {
             throw new StartupException(file + ": permission denied");
         } catch (NoSuchFileException missing) {

@@ -14,6 +14,7 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.SnapshotRequest;
+import io.jangada.api.internal.ByteSize;
 import io.jangada.backup.BackupFile;
 import io.jangada.backup.RestoreSource;
 import io.jangada.embedded.internal.host.ClusterRecord;
@@ -36,7 +37,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
@@ -117,7 +117,7 @@ final class SnapshotCommandTest {
         BackupFile file = BackupFile.read(backup, true, _ -> {});
         String hash = Integer.toHexString(file.hash());
         long bytes = Files.size(backup);
-        String size = BackupStatusFormatter.formatSize(bytes);
+        String size = ByteSize.format(bytes);
         String simple = "%s, %d, %d, %s, 3.6.0\n".formatted(hash, revision, KEYS, size);
         assertThat(CommandResult.run("snapshot", "status", backup.toString()))
                 .isEqualTo(new CommandResult(0, simple, ""));
@@ -152,19 +152,6 @@ final class SnapshotCommandTest {
         assertThat(table.get(1)).contains("REVISION | TOTAL KEYS | TOTAL SIZE | VERSION |");
         assertThat(table.get(3)).contains("|         20 |").endsWith("|   3.6.0 |");
         assertThat(table).allMatch(line -> line.length() == table.getFirst().length());
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "0, 0 B",
-        "999, 999 B",
-        "1000, 1.0 kB",
-        "9940, 9.9 kB",
-        "9960, 10 kB",
-        "25400, 25 kB"
-    })
-    void formatsSizesInDecimalUnits(long bytes, String text) {
-        assertThat(BackupStatusFormatter.formatSize(bytes)).isEqualTo(text);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.jangada.client.cli.command;
 
+import io.jangada.api.internal.ByteSize;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
@@ -78,9 +79,7 @@ public record KeyLevelCommands(CommandFlags flags, ResultPrinter printer, Comman
             usage =
                     client.usage(
                             level,
-                            bytes ->
-                                    progress.update(
-                                            () -> "measured " + ByteText.formatSize(bytes)));
+                            bytes -> progress.update(() -> "measured " + ByteSize.format(bytes)));
         }
         printer.usage(usage);
     }

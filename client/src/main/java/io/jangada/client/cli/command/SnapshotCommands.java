@@ -1,7 +1,6 @@
 package io.jangada.client.cli.command;
 
-import static io.jangada.client.cli.text.ByteText.formatSize;
-
+import io.jangada.api.internal.ByteSize;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.client.BackupFormat;
 import io.jangada.client.CallException;
@@ -138,8 +137,8 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
     }
 
     static void showProgress(ProgressLine progress, String verb, long done, long remaining) {
-        progress.update(
-                () -> verb + " " + formatSize(done) + " of " + formatSize(done + remaining));
+        progress.update(() ->
+                verb + " " + ByteSize.format(done) + " of " + ByteSize.format(done + remaining));
     }
 
     /** Reads the file back and verifies the SHA-256 checksum at its end. */

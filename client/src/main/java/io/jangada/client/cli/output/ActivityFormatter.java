@@ -2,6 +2,7 @@ package io.jangada.client.cli.output;
 
 import com.google.protobuf.ByteString;
 
+import io.jangada.api.internal.ByteSize;
 import io.jangada.client.Activity;
 import io.jangada.client.cli.text.ByteText;
 
@@ -62,7 +63,7 @@ public record ActivityFormatter(List<Activity> members, Activity.Order order, in
     }
 
     private static String size(double rate) {
-        return ByteText.formatSize(Math.round(rate));
+        return ByteSize.format(Math.round(rate));
     }
 
     private static String range(Activity.Subject watcher, Function<ByteString, String> key) {

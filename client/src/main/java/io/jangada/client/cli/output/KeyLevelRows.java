@@ -2,6 +2,7 @@ package io.jangada.client.cli.output;
 
 import com.google.protobuf.ByteString;
 
+import io.jangada.api.internal.ByteSize;
 import io.jangada.client.KeyListing;
 import io.jangada.client.KeyUsage;
 import io.jangada.client.cli.text.ByteText;
@@ -34,8 +35,8 @@ record KeyLevelRows(boolean hex) {
     private static List<String> row(KeyUsage.Entry entry, String name) {
         return List.of(
                 Long.toString(entry.keys()),
-                ByteText.formatSize(entry.liveBytes()),
-                ByteText.formatSize(entry.historyBytes()),
+                ByteSize.format(entry.liveBytes()),
+                ByteSize.format(entry.historyBytes()),
                 name);
     }
 

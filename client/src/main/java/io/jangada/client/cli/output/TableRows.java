@@ -1,5 +1,6 @@
 package io.jangada.client.cli.output;
 
+import io.jangada.api.internal.ByteSize;
 import io.jangada.client.MemberStatus;
 import io.jangada.client.Members;
 import io.jangada.client.VersionedStatus;
@@ -105,10 +106,10 @@ final class TableRows {
                 Long.toHexString(status.header().memberId()),
                 ByteText.of(status.version()),
                 ByteText.of(status.storageVersion()),
-                ByteText.formatSize(status.dbSize()),
-                ByteText.formatSize(status.dbSizeInUse()),
+                ByteSize.format(status.dbSize()),
+                ByteSize.format(status.dbSizeInUse()),
                 percentNotInUse(status) + "%",
-                ByteText.formatSize(status.dbSizeQuota()),
+                ByteSize.format(status.dbSizeQuota()),
                 Boolean.toString(status.leader() == status.header().memberId()),
                 Boolean.toString(status.learner()),
                 Long.toUnsignedString(status.raftTerm()),

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 
 import java.util.HexFormat;
-import java.util.Locale;
 
 /**
  * Converts and formats the byte strings of the command line, which hold <em>one char per byte</em>.
@@ -111,19 +110,6 @@ public final class ByteText {
         }
         String bytes = text.substring(offset, offset + length);
         return of(decode(bytes)).equals(bytes) ? length : 0;
-    }
-
-    /** Formats a size in decimal units with at least two digits: {@code 25 kB}, {@code 6.4 MB}. */
-    public static String formatSize(long bytes) {
-        String[] units = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
-        if (bytes < 10) {
-            return bytes + " B";
-        }
-        int unit = (int) Math.floor(Math.log((double) bytes) / Math.log(1000));
-        double value = Math.floor((double) bytes / Math.pow(1000, unit) * 10 + 0.5) / 10;
-        return value < 10
-                ? String.format(Locale.ROOT, "%.1f %s", value, units[unit])
-                : (long) Math.rint(value) + " " + units[unit];
     }
 
     /**

@@ -18,24 +18,6 @@ final class ByteTextTest {
 
     @ParameterizedTest
     @CsvSource({
-        "0, 0 B",
-        "9, 9 B",
-        "10, 10 B",
-        "999, 999 B",
-        "1000, 1.0 kB",
-        "9949, 9.9 kB",
-        "20480, 20 kB",
-        "24576, 25 kB",
-        "6400000, 6.4 MB",
-        "2147483648, 2.1 GB",
-        "8589934592, 8.6 GB"
-    })
-    void formatsSizesInDecimalUnits(long bytes, String text) {
-        assertThat(ByteText.formatSize(bytes)).isEqualTo(text);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
         "0, 0s",
         "999, 999ns",
         "1000000, 1ms",
