@@ -1,10 +1,11 @@
 package io.jangada.client.cli.output;
 
+import static com.google.common.base.CaseFormat.UPPER_CAMEL;
+import static com.google.common.base.CaseFormat.UPPER_UNDERSCORE;
+
 import io.jangada.client.CallException;
 import io.jangada.client.cli.text.ByteText;
 import io.jangada.client.cli.text.CommandConsole;
-
-import java.util.Locale;
 
 /** Formats a failed call as etcdctl reports it, because scripts match on those messages. */
 public final class EtcdctlErrors {
@@ -22,7 +23,9 @@ public final class EtcdctlErrors {
             case "DEADLINE_EXCEEDED", "UNAVAILABLE" -> DEADLINE_EXCEEDED;
             default ->
                     "rpc error: code = %s desc = %s"
-                            .formatted(goCodeName(failure.code()), ByteText.of(message));
+                            .formatted(
+                                    UPPER_UNDERSCORE.to(UPPER_CAMEL, failure.code()),
+                                    ByteText.of(message));
         };
     }
 
@@ -33,14 +36,5 @@ public final class EtcdctlErrors {
             console.err("warning: " + ByteText.of(String.valueOf(failure.getMessage())) + "\n");
         }
         return formatted;
-    }
-
-    /** Converts a status name such as {@code OUT_OF_RANGE} to Go's {@code OutOfRange}. */
-    private static String goCodeName(String code) {
-        StringBuilder name = new StringBuilder();
-        for (String word : code.split("_", -1)) {
-            name.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
-        }
-        return name.toString();
     }
 }
