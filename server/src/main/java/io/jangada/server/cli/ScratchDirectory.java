@@ -1,12 +1,13 @@
 package io.jangada.server.cli;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+
 import io.jangada.node.storage.FileDisk;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
 /** A tool's temporary files. They are deleted on close, and when a signal ends the tool. */
 final class ScratchDirectory implements AutoCloseable {
@@ -45,10 +46,10 @@ final class ScratchDirectory implements AutoCloseable {
     }
 
     private static void deleteTree(Path top) {
-        try (Stream<Path> files = Files.walk(top)) {
-            files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
+        try {
+            MoreFiles.deleteRecursively(top, RecursiveDeleteOption.ALLOW_INSECURE);
         } catch (IOException _) {
-            // It does not exist.
+            // It does not exist, or a file remains. Neither changes the tool's result.
         }
     }
 

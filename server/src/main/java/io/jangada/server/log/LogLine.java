@@ -5,6 +5,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 
+import com.google.common.base.Ascii;
 import com.google.gson.JsonObject;
 
 import io.jangada.frontend.log.UserText;
@@ -107,8 +108,6 @@ public record LogLine(
     }
 
     private static String truncated(String text) {
-        return text.length() > CHARACTERS_MAX
-                ? text.substring(0, CHARACTERS_MAX - 3) + "..."
-                : text;
+        return Ascii.truncate(text, CHARACTERS_MAX, "...");
     }
 }

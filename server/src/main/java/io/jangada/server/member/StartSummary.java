@@ -1,5 +1,7 @@
 package io.jangada.server.member;
 
+import com.google.gson.JsonPrimitive;
+
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.node.storage.Manifest;
 import io.jangada.node.storage.Opening;
@@ -47,8 +49,6 @@ final class StartSummary {
 
     /** Quotes a value that could otherwise be read as several fields. */
     private static String quoted(String value) {
-        return value.matches("[^\\s\"=\\\\]+")
-                ? value
-                : '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+        return value.matches("[^\\s\"=\\\\]+") ? value : new JsonPrimitive(value).toString();
     }
 }

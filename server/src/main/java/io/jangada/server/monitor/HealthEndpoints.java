@@ -1,6 +1,6 @@
 package io.jangada.server.monitor;
 
-import com.google.gson.JsonPrimitive;
+import com.google.gson.JsonObject;
 
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.RequestTarget;
@@ -104,17 +104,18 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
 
     private void respondHealth(HttpExchange exchange, String reason) {
         replica.counters().recordHealth(reason.isEmpty());
+        JsonObject body = new JsonObject();
+        body.addProperty("health", String.valueOf(reason.isEmpty()));
+        body.addProperty("reason", reason);
         String stage =
                 reason.isEmpty() ? null : ReadinessText.stageOf(replica.readiness().current());
+        if (stage != null) {
+            body.addProperty("stage", stage);
+        }
         exchange.respond(
                 reason.isEmpty() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
                 HttpExchange.JSON,
-                "{\"health\":\""
-                        + reason.isEmpty()
-                        + "\",\"reason\":"
-                        + new JsonPrimitive(reason)
-                        + (stage == null ? "" : ",\"stage\":\"" + stage + "\"")
-                        + "}");
+                body.toString());
     }
 
     private static void version(HttpExchange exchange) {
