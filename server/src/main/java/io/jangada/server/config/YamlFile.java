@@ -29,7 +29,8 @@ import java.util.Set;
  * for a key are refused, except that a key may replace what an earlier merge ({@code <<}) gave it.
  *
  * <p>Values stay nodes, so an alias is never expanded. SnakeYAML's default limits apply: 50 levels
- * of nesting, and 50 aliases of lists or mappings.
+ * of nesting, and 50 aliases of lists or mappings. Its own {@code mergeOnCompose} silently drops
+ * one of two values, and never returns from a mapping that merges itself.
  */
 final class YamlFile {
     private static final int BYTES_MAX = 3 << 20;

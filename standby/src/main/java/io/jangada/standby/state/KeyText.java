@@ -2,7 +2,10 @@ package io.jangada.standby.state;
 
 import io.jangada.kv.Key;
 
-/** Shows a key in a message. */
+/**
+ * Shows a key in a message. {@link StandbyMachine} stores such a message in the replicated state,
+ * so the members of all releases must produce the same text.
+ */
 public final class KeyText {
     private static final int SHOWN_BYTES_MAX = 200;
 
