@@ -26,10 +26,7 @@ record PageTable(String name, String arguments, List<Row> rows) {
                     of("ranges", "ranges", Row.RANGES),
                     of("groups", "groups", Row.RATE, Row.HOSTS, Row.HOST_RESTART),
                     of("standby", "standby", Row.STANDBY),
-                    of("image", "image", Row.IMAGE),
-                    of("cached-keys", "store --keys 0", Row.HOT_KEYS),
-                    of("uncached-keys", "store --keys 0 --hot-keys 100000", Row.HOT_KEYS),
-                    of("store", "store --times 1 --seconds 0", Row.STORE),
+                    of("store", "store --times 1", Row.STORE),
                     of("capacity", "capacity", Row.CAPACITY));
 
     static PageTable of(String name, String arguments, Row... rows) {

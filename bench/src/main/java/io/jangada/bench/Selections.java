@@ -139,23 +139,6 @@ every acknowledged entry.\
                             .from(0),
                     JSON_FILE);
 
-    private static final Selection IMAGE =
-            new Selection(
-                    "image",
-"""
-Measures how writing snapshots affects put latency.
-One uninterrupted run on three Jangada members compares puts during and between
-snapshots. The members write their snapshots at the same time, to the same disk.
-They are held at cluster version 1: the store on disk writes no such snapshots.
-Any failed operation fails the run, and all acknowledged keys are read back.\
-""",
-                    List.of(Row.IMAGE),
-                    MIB.count(1024, "MiB of values to store before the measurement").from(0),
-                    CLIENTS.count(10, "Number of clients, each with one put in flight"),
-                    SECONDS.seconds(180, "Duration of the measurement in seconds"),
-                    WARMUP.seconds(30, "Seconds of load before the measurement").from(0),
-                    Flag.LOG_MIB.count(20, "MiB of log between two snapshots"));
-
     private static final Selection OVERLOAD =
             new Selection(
                     "overload",
@@ -258,24 +241,12 @@ acknowledged puts are read back.\
 """
 Measures what a large store costs in memory, disk, restart and join time.
 Three members of Jangada, with the default memory budget, and then of etcd
-store values of 1 KiB, once for each number of keys. Last, puts and gets on
-data that fits the cache are compared with Jangada's in-memory store.\
+store values of 1 KiB, once for each number of keys.\
 """,
-                    List.of(Row.STORE, Row.HOT_KEYS),
-                    KEYS.count(500_000, "Number of keys; 0 skips the comparison with etcd").from(0),
+                    List.of(Row.STORE),
+                    KEYS.count(500_000, "Number of keys"),
                     Flag.SCALE.count(10, "Repeat with this many times the keys; 1 skips that"),
-                    TIMES.count(3, "Number of restarts of each kind"),
-                    SECONDS.seconds(
-                                    20,
-                                    "Duration of each measurement of puts and gets; 0 skips them")
-                            .from(0),
-                    WARMUP.seconds(90, "Seconds of load before those").from(0),
-                    Flag.HOT_KEYS
-                            .count(
-                                    25_000,
-                                    "Number of keys in the comparison with the in-memory store. The"
-                                            + " default fits the store's cache")
-                            .upTo(ClosedLoopLoad.KEYS));
+                    TIMES.count(3, "Number of restarts of each kind"));
 
     private static final Selection RANGES =
             new Selection(
@@ -355,8 +326,8 @@ StoreBench the key-value store.\
 
     static final List<Selection> SUBCOMMANDS =
             List.of(
-                    TARGETS, COUNTS, LIBRARY, IMAGE, OVERLOAD, FAILOVER, HANDOVER, FAULTS, RESTART,
-                    JOIN, STORE, RANGES, STANDBY, GROUPS, CAPACITY, MICRO);
+                    TARGETS, COUNTS, LIBRARY, OVERLOAD, FAILOVER, HANDOVER, FAULTS, RESTART, JOIN,
+                    STORE, RANGES, STANDBY, GROUPS, CAPACITY, MICRO);
 
     private Selections() {}
 

@@ -44,14 +44,13 @@ final class SelectionsTest {
                 "targets --row cli --results a --chart b --report --seconds 1 --pairs 1 --warmup 1",
                 "targets --start-seconds 1 --idle-seconds 1 --kills 1 --keys 1",
                 "library --seconds 1 --warmup 0 --json a",
-                "image --mib 1 --clients 1 --seconds 1 --warmup 0 --log-mib 1",
                 "overload --seconds 1 --times 1,2.5 --without-etcd",
                 "failover --times 1 --clients 1 --warmup 0 --election-timeout 100",
                 "handover --times 1 --warmup 0",
                 "faults --row none",
                 "restart --mib 1 --times 1",
                 "join --mib 1",
-                "store --keys 0 --scale 1 --times 1 --seconds 0 --warmup 0 --hot-keys 1",
+                "store --keys 1 --scale 1 --times 1",
                 "ranges --keys 1000 --times 1 --value-bytes 1 --seconds 0 --warmup 0 --row"
                         + " catch-up",
                 "groups --groups 1 --times 1 --busy-groups 1 --seconds 1 --warmup 1 --row"
@@ -94,7 +93,7 @@ final class SelectionsTest {
             value = {
                 "--seconds 0 | --seconds must be positive and finite, was 0.0",
                 "targets --warmup NaN | --warmup must be positive and finite, was NaN",
-                "store --keys -1 | --keys must be at least 0 and finite, was -1",
+                "--warmup -1 | --warmup must be at least 0 and finite, was -1.0",
                 "ranges --times 101 | --times must be from 1 to 100, was 101",
                 "targets --chart /nowhere/a | --chart is in /nowhere, which is not a directory"
             })

@@ -50,10 +50,7 @@ public final class ProcessCluster implements AutoCloseable {
     /** The servers that can be measured. All accept etcd's flags. */
     public enum ServerProduct {
         JANGADA("jangada"),
-        ETCD("etcd"),
-
-        /** Jangada held at cluster version 1, where its store is on the heap. */
-        JANGADA_IN_MEMORY("in-memory");
+        ETCD("etcd");
 
         public final String label;
 
@@ -70,11 +67,7 @@ public final class ProcessCluster implements AutoCloseable {
             if (this == ETCD) {
                 return List.of("etcd", "--log-level", "error");
             }
-            var command = new ArrayList<>(jangada(launcher()));
-            if (this == JANGADA_IN_MEMORY) {
-                command.addAll(List.of("--max-cluster-version", "1"));
-            }
-            return command;
+            return jangada(launcher());
         }
     }
 
@@ -539,11 +532,6 @@ public final class ProcessCluster implements AutoCloseable {
      */
     public ManagedChannel connectWithSmallWindow(int index) {
         return channelBuilder(index).flowControlWindow(SMALL_WINDOW_BYTES).build();
-    }
-
-    /** Returns the directories in which Jangada's members keep their log and snapshots. */
-    public List<Path> dataDirectories() {
-        return dataDirectories.stream().map(one -> one.resolve("member")).toList();
     }
 
     public int size() {

@@ -108,29 +108,17 @@ public final class ClosedLoopLoad {
     /** Runs {@code clients} clients for {@code seconds}; throws if any operation fails. */
     public LoadMeasurement run(OperationKind kind, int clients, boolean leaderOnly, double seconds)
             throws InterruptedException {
-        return run(kind, clients, leaderOnly, seconds, _ -> {});
-    }
-
-    /** Also passes the latency of each operation, in nanoseconds, to {@code each}. */
-    public LoadMeasurement run(
-            OperationKind kind, int clients, boolean leaderOnly, double seconds, LongConsumer each)
-            throws InterruptedException {
         if (kind == OperationKind.WATCH) {
             return new WatchLoad(cluster).run(clients, seconds).events();
         }
         List<ManagedChannel> channels = connect(clients, leaderOnly);
         List<Long> leases = kind == OperationKind.RENEW ? grant(clients) : List.of();
         ConcurrentHistogram latencies = new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(1), 3);
-        LongConsumer record =
-                nanos -> {
-                    latencies.recordValue(nanos);
-                    each.accept(nanos);
-                };
         CountDownLatch running = new CountDownLatch(clients);
         try {
             long cpu = cluster.cpuMicros();
             long start = System.nanoTime();
-            Run run = new Run(start + (long) (seconds * 1e9), record, running);
+            Run run = new Run(start + (long) (seconds * 1e9), latencies::recordValue, running);
             for (int i = 0; i < clients; i++) {
                 ManagedChannel channel = channels.get(i % channels.size());
                 KVGrpc.KVStub stub = KVGrpc.newStub(channel);

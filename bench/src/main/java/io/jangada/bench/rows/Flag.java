@@ -11,12 +11,10 @@ public enum Flag {
     ELECTION_TIMEOUT("MS"),
     FORKS("N"),
     GROUPS("N"),
-    HOT_KEYS("N"),
     IDLE_SECONDS("S"),
     JSON("FILE"),
     KEYS("N"),
     KILLS("N"),
-    LOG_MIB("MIB"),
     MIB("MIB"),
     /** The only argument without a flag's name. */
     NAME("NAME"),

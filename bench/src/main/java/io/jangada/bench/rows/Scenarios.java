@@ -1,6 +1,5 @@
 package io.jangada.bench.rows;
 
-import static io.jangada.bench.load.ClosedLoopLoad.OperationKind.GET;
 import static io.jangada.bench.load.ClosedLoopLoad.OperationKind.PUT;
 import static io.jangada.bench.rows.Flag.BUSY_GROUPS;
 import static io.jangada.bench.rows.Flag.CLIENTS;
@@ -33,7 +32,6 @@ import io.jangada.bench.report.LoadMeasurement;
 import io.jangada.bench.report.Paired;
 import io.jangada.bench.scenario.CapacityBench;
 import io.jangada.bench.scenario.ClusterBench;
-import io.jangada.bench.scenario.ClusterBench.BenchWorkload;
 import io.jangada.bench.scenario.ClusterBenchReport;
 import io.jangada.bench.scenario.FailoverBench;
 import io.jangada.bench.scenario.FirstCallsBench;
@@ -45,7 +43,6 @@ import io.jangada.bench.scenario.OverloadBench;
 import io.jangada.bench.scenario.OverloadResult;
 import io.jangada.bench.scenario.RangeBench;
 import io.jangada.bench.scenario.RestartBench;
-import io.jangada.bench.scenario.SnapshotBench;
 import io.jangada.bench.scenario.StandbyBench;
 
 import org.openjdk.jmh.runner.Runner;
@@ -172,7 +169,7 @@ final class Scenarios {
     static List<Figure> workloads(BenchRun run) throws IOException, InterruptedException {
         var rows = ClusterBench.rows(run.settings.list(Flag.ROW, List.of()));
         var bench = new ClusterBench(run.settings.seconds(SECONDS), run.settings.seconds(WARMUP));
-        var results = run.folder.use(data -> bench.run(data, rows, ServerProduct.ETCD));
+        var results = run.folder.use(data -> bench.run(data, rows));
         writeJson(run, ClusterBenchReport.json(results, bench.seconds()));
         return TargetFigures.workloads(results);
     }
@@ -189,18 +186,6 @@ final class Scenarios {
         if (file != null) {
             Files.writeString(file, json + "\n");
         }
-    }
-
-    static List<Figure> image(BenchRun run) throws IOException, InterruptedException {
-        Settings settings = run.settings;
-        var bench =
-                new SnapshotBench(
-                        settings.count(MIB),
-                        settings.count(CLIENTS),
-                        settings.seconds(WARMUP),
-                        settings.seconds(SECONDS),
-                        settings.count(Flag.LOG_MIB));
-        return TargetFigures.image(run.folder.use(bench::run));
     }
 
     static List<Figure> overload(BenchRun run) throws IOException, InterruptedException {
@@ -257,9 +242,6 @@ final class Scenarios {
     static List<Figure> store(BenchRun run) throws IOException, InterruptedException {
         long keys = run.settings.count(KEYS);
         int scale = run.settings.count(Flag.SCALE);
-        if (keys == 0) {
-            return List.of();
-        }
         run.folder.requireFreeBytes(
                 (double) keys * scale * STORE_DISK_BYTES_PER_KEY, "lower --scale");
         var bench = new LargeStoreBench(run.settings.count(TIMES));
@@ -273,21 +255,6 @@ final class Scenarios {
                     TargetFigures.storeGrowth(scale, new Paired<>(large.ours(), small.ours())));
         }
         return figures;
-    }
-
-    static List<Figure> hotKeys(BenchRun run) throws IOException, InterruptedException {
-        Settings settings = run.settings;
-        if (settings.seconds(SECONDS) == 0) {
-            return List.of();
-        }
-        var rows = List.of(new BenchWorkload(PUT, 100, false), new BenchWorkload(GET, 100, false));
-        var bench =
-                new ClusterBench(
-                        settings.seconds(SECONDS),
-                        settings.seconds(WARMUP),
-                        settings.count(Flag.HOT_KEYS));
-        return TargetFigures.hotKeys(
-                run.folder.use(data -> bench.run(data, rows, ServerProduct.JANGADA_IN_MEMORY)));
     }
 
     static List<Figure> ranges(BenchRun run) throws IOException, InterruptedException {

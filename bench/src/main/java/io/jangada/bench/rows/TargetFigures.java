@@ -28,8 +28,6 @@ import io.jangada.bench.scenario.HandoverBench.HandoverPauses;
 import io.jangada.bench.scenario.JoinBench.JoinResult;
 import io.jangada.bench.scenario.LargeStoreBench.StoreCost;
 import io.jangada.bench.scenario.RestartBench.RestartResult;
-import io.jangada.bench.scenario.SnapshotBench.PhaseLatency;
-import io.jangada.bench.scenario.SnapshotBench.SnapshotBenchResult;
 import io.jangada.bench.scenario.StandbyBench;
 
 import org.jspecify.annotations.Nullable;
@@ -283,23 +281,6 @@ final class TargetFigures {
                         .stream();
     }
 
-    static List<Figure> image(SnapshotBenchResult result) {
-        Paired<PhaseLatency> phases = Paired.of(result.during(), result.without());
-        return new TargetFigures(
-                        "Puts during %d %s of %d MiB"
-                                .formatted(
-                                        result.snapshots(),
-                                        result.snapshots() == 1 ? "snapshot" : "snapshots",
-                                        result.snapshotBytes() >> 20),
-                        "the time between")
-                .add(Metric.rate("puts/s"), phases.map(PhaseLatency::rate), null)
-                .cost("p50", "ms", phases, phase -> phase.p50Micros() / 1e3, null)
-                .cost("p99", "ms", phases, phase -> phase.p99Micros() / 1e3, AT_MOST.ratio(2))
-                .cost("longest", "ms", phases, phase -> phase.maxMicros() / 1e3, null)
-                .cost("duration", "s", phases, PhaseLatency::seconds, null)
-                .figures;
-    }
-
     static List<Figure> kills(FailoverResult result) {
         var rounds = new Paired<>(result.ours(), result.theirs());
         Target longest = BELOW.value(4 * result.electionMillis() + FAILOVER_SLACK_MILLIS);
@@ -388,14 +369,6 @@ final class TargetFigures {
                         NOT_GROWING)
                 .restarts(costs, NOT_GROWING)
                 .figures;
-    }
-
-    static List<Figure> hotKeys(List<WorkloadResult> results) {
-        TargetFigures hot =
-                new TargetFigures("100 clients on the store on disk", "the one in memory");
-        results.forEach(result ->
-                hot.rate(result.row().kind().label + "s/s", result.pairs(), AT_LEAST.ratio(0.9)));
-        return hot.figures;
     }
 
     /** A standby that keeps up still lacks the puts that are on their way at the end. */

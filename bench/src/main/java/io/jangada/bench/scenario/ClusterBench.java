@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * Compares throughput and latency of three Jangada members and three etcd members. Each workload is
  * measured in the order A B B A, so that drift affects both alike.
  */
-public record ClusterBench(double seconds, double warmUpSeconds, int keyCount) {
+public record ClusterBench(double seconds, double warmUpSeconds) {
     /** One workload, which is one row of the result table. */
     public record BenchWorkload(OperationKind kind, int clients, boolean leaderOnly) {
         /**
@@ -81,31 +81,27 @@ public record ClusterBench(double seconds, double warmUpSeconds, int keyCount) {
         return rows;
     }
 
-    public ClusterBench(double seconds, double warmUpSeconds) {
-        this(seconds, warmUpSeconds, ClosedLoopLoad.KEYS);
-    }
-
-    public List<WorkloadResult> run(Path directory, List<BenchWorkload> rows, ServerProduct peer)
+    public List<WorkloadResult> run(Path directory, List<BenchWorkload> rows)
             throws IOException, InterruptedException {
         BenchOutput.progress("starting three members of each product in " + directory);
         try (var ours = ProcessCluster.start(ServerProduct.JANGADA, directory, List.of());
-                var theirs = ProcessCluster.start(peer, directory, List.of())) {
-            ClosedLoopLoad a = new ClosedLoopLoad(ours, keyCount);
-            ClosedLoopLoad b = new ClosedLoopLoad(theirs, keyCount);
+                var theirs = ProcessCluster.start(ServerProduct.ETCD, directory, List.of())) {
+            ClosedLoopLoad a = new ClosedLoopLoad(ours);
+            ClosedLoopLoad b = new ClosedLoopLoad(theirs);
             boolean keys = !rows.stream().allMatch(BenchWorkload::needsOwnWarmUp);
             if (keys) {
                 warmUp(a, ServerProduct.JANGADA);
-                warmUp(b, peer);
+                warmUp(b, ServerProduct.ETCD);
             }
             List<WorkloadResult> results = new ArrayList<>();
             for (BenchWorkload row : rows) {
-                results.add(measure(row, a, b, peer));
+                results.add(measure(row, a, b));
             }
             if (keys) {
                 BenchOutput.progress("verifying the acknowledged writes");
                 BenchOutput.progress(
-                        "verified %s keys of jangada and %s of %s"
-                                .formatted(a.verify(), b.verify(), peer.label));
+                        "verified %s keys of jangada and %s of etcd"
+                                .formatted(a.verify(), b.verify()));
             }
             return results;
         }
@@ -154,13 +150,12 @@ public record ClusterBench(double seconds, double warmUpSeconds, int keyCount) {
         return measured;
     }
 
-    private WorkloadResult measure(
-            BenchWorkload row, ClosedLoopLoad a, ClosedLoopLoad b, ServerProduct peer)
+    private WorkloadResult measure(BenchWorkload row, ClosedLoopLoad a, ClosedLoopLoad b)
             throws IOException, InterruptedException {
         BenchOutput.progress(row.label());
         if (row.needsOwnWarmUp()) {
             warmUp(row, a, ServerProduct.JANGADA);
-            warmUp(row, b, peer);
+            warmUp(row, b, ServerProduct.ETCD);
         }
         return new WorkloadResult(row, Paired.measure(2, a, b, load -> runOnce(row, load)));
     }
