@@ -36,7 +36,7 @@
             <phase>generate-test-sources</phase>
             <goals><goal>add-test-source</goal></goals>
             <configuration>
-              <sources><source>../testing/src/test/tls</source><source>../testing/src/test/backup</source><source>../testing/src/test/server</source></sources>
+              <sources><source>../testing/src/main/cluster</source><source>../testing/src/test/tls</source><source>../testing/src/test/backup</source><source>../testing/src/test/server</source></sources>
             </configuration>
           </execution>
         </executions>

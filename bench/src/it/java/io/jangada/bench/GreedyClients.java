@@ -12,7 +12,7 @@ import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.load.OpenLoopLoad;
 import io.jangada.bench.scenario.OverloadBench;
 
@@ -55,9 +55,9 @@ final class GreedyClients implements OverloadBench.BackgroundClients {
     private volatile boolean stopping;
 
     /** Starts sending requests, until {@link #close}. */
-    void start(ProcessCluster cluster) {
+    void start(BenchCluster cluster) {
         for (int i = 0; i < cluster.size(); i++) {
-            channels.add(cluster.connectWithSmallWindow(i));
+            channels.add(cluster.channels.connectWithSmallWindow(i));
         }
         threads.add(Thread.ofPlatform().name("greedy").start(this::run));
     }

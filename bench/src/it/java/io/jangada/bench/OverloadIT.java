@@ -1,11 +1,11 @@
 package io.jangada.bench;
 
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import static java.util.Map.entry;
-
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.RunDirectory;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.OpenLoopLoad;
 import io.jangada.bench.load.OpenLoopLoad.RunCounts;
 import io.jangada.bench.scenario.ControlledOverload;
@@ -48,7 +48,7 @@ class OverloadIT {
 
         ControlledOverload controlled =
                 bench.run(
-                        ProcessCluster.ServerProduct.JANGADA,
+                        ServerProduct.JANGADA,
                         run,
                         cluster -> startBackgroundClients(cluster, greedy, watching));
 
@@ -76,7 +76,7 @@ class OverloadIT {
     }
 
     private static OverloadBench.BackgroundClients startBackgroundClients(
-            ProcessCluster cluster, GreedyClients greedy, WatchingClients watching) {
+            BenchCluster cluster, GreedyClients greedy, WatchingClients watching) {
         watching.start(cluster);
         greedy.start(cluster);
         return () -> {

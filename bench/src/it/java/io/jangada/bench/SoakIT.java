@@ -6,11 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.hash.HashCode;
 
 import io.jangada.bench.cluster.BenchCertificates;
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.ClusterCopies;
 import io.jangada.bench.cluster.Logins;
 import io.jangada.bench.cluster.Polling;
-import io.jangada.bench.cluster.ProcessCluster;
 import io.jangada.bench.cluster.RunDirectory;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.KubernetesLoad;
 import io.jangada.bench.report.BenchOutput;
 
@@ -57,7 +58,8 @@ class SoakIT {
         var resources = new ResourceSeries();
         HashCode expected;
         long revision;
-        try (var source = ProcessCluster.start(run, certificates, flags(backup))) {
+        String[] flags = flags(backup).toArray(String[]::new);
+        try (var source = BenchCluster.start(ServerProduct.JANGADA, run, 3, certificates, flags)) {
             Logins.enableBesideCertificate(source, "/registry/", "/registry0");
             var load = new KubernetesLoad(source);
             try (var standby =
@@ -99,7 +101,7 @@ class SoakIT {
                 "--backup-to=" + backup,
                 "--backup-full-interval=2m",
                 "--backup-retention=4m",
-                "--audit-log-path=" + backup.resolveSibling(ProcessCluster.NAME + ".audit"),
+                "--audit-log-path=" + backup.resolveSibling(BenchCluster.NAME + ".audit"),
                 "--audit-log-max-bytes=" + (1 << 20),
                 "--audit-log-max-files=3");
     }
@@ -109,7 +111,7 @@ class SoakIT {
      * the others have gone on. The leadership rotates, so that leaders and followers are stopped.
      */
     private static void restartUnderLoad(
-            int round, KubernetesLoad load, ProcessCluster source, ProcessCluster standby)
+            int round, KubernetesLoad load, BenchCluster source, BenchCluster standby)
             throws IOException {
         int victim = 1 + round % 2;
         source.moveLeader();
@@ -120,7 +122,7 @@ class SoakIT {
                         () -> load.run(PHASE_SECONDS), Thread::startVirtualThread);
         Polling.untilTrue(
                 "the load did not start", () -> source.revisions().getMax() >= stopRevision);
-        for (ProcessCluster cluster : List.of(source, standby)) {
+        for (BenchCluster cluster : List.of(source, standby)) {
             if (round % 4 == 1 || round % 4 == 2) {
                 cluster.terminate(victim);
             } else {
@@ -142,12 +144,12 @@ class SoakIT {
         Logins.renew(source);
     }
 
-    private static void awaitLeader(ProcessCluster cluster) {
+    private static void awaitLeader(BenchCluster cluster) {
         Polling.until("no leader was elected", cluster::findLeader);
         cluster.awaitServing(0);
     }
 
-    private static void assertHolds(ProcessCluster cluster, long revision, HashCode expected) {
+    private static void assertHolds(BenchCluster cluster, long revision, HashCode expected) {
         Polling.untilTrue(
                 "a member did not reach revision " + revision,
                 300,
@@ -160,7 +162,7 @@ class SoakIT {
     }
 
     /** A restore fails until the leader has uploaded the revision. */
-    private static ProcessCluster restore(
+    private static BenchCluster restore(
             Path run, Path backup, long revision, BenchCertificates certificates) {
         List<String> origin = List.of("--from=" + backup, "--to-revision=" + revision);
         return Polling.until(

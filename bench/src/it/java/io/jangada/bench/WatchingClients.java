@@ -6,8 +6,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.Polling;
-import io.jangada.bench.cluster.ProcessCluster;
 import io.jangada.bench.scenario.OverloadBench;
 
 import java.util.ArrayList;
@@ -43,9 +43,9 @@ final class WatchingClients
     private volatile boolean stopping;
 
     /** Returns once all watches are established. */
-    void start(ProcessCluster cluster) {
+    void start(BenchCluster cluster) {
         for (int i = 0; i < cluster.size(); i++) {
-            channels.add(cluster.connect(i));
+            channels.add(cluster.channels.connect(i));
         }
         for (int i = 0; i < STREAMS; i++) {
             List<ByteString> keys =

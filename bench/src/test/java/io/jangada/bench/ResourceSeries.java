@@ -1,6 +1,6 @@
 package io.jangada.bench;
 
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.BenchCluster;
 
 import java.io.File;
 import java.io.IOException;
@@ -24,12 +24,12 @@ final class ResourceSeries {
         series.computeIfAbsent(name, _ -> new ArrayList<>()).add(value);
     }
 
-    void sample(String name, ProcessCluster cluster) throws IOException {
-        Path process = Path.of("/proc/" + cluster.pid(0));
-        add(name + " MiB resident", cluster.statusCounter(0, "VmRSS") >> 10);
-        add(name + " threads", cluster.statusCounter(0, "Threads"));
+    void sample(String name, BenchCluster cluster) throws IOException {
+        Path process = Path.of("/proc/" + cluster.member(0).pid());
+        add(name + " MiB resident", cluster.usage.statusCounter(0, "VmRSS") >> 10);
+        add(name + " threads", cluster.usage.statusCounter(0, "Threads"));
         add(name + " descriptors", children(process.resolve("fd").toFile()).count());
-        add(name + " MiB on disk", cluster.diskBytes(0) >> 20);
+        add(name + " MiB on disk", cluster.usage.diskBytes(0) >> 20);
     }
 
     void sampleDisk(String name, Path directory) {

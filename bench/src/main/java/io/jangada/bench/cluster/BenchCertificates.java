@@ -17,7 +17,7 @@ public record BenchCertificates(Path directory) {
             throws IOException, InterruptedException {
         ExternalCommands.run(
                 List.of(
-                        ProcessCluster.launcher(),
+                        ServerProduct.launcher(),
                         "certificates",
                         directory.toString(),
                         "--member",

@@ -1,5 +1,7 @@
 package io.jangada.bench.cluster;
 
+import io.jangada.testing.cluster.MemberHosts;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -21,7 +23,7 @@ public final class ClusterCopies {
      * Starts three members that follow {@code source}, and waits until all have copied it. They use
      * its certificates, if it has any.
      */
-    public static ProcessCluster startStandby(ProcessCluster source, Path directory)
+    public static BenchCluster startStandby(BenchCluster source, Path directory)
             throws IOException {
         String endpoints =
                 IntStream.range(0, source.size())
@@ -31,33 +33,32 @@ public final class ClusterCopies {
         if (source.certificates != null) {
             flags.addAll(source.certificates.followFlags());
         }
-        return ProcessCluster.start(
-                ProcessCluster.unstarted(directory, source.certificates, flags),
-                standby ->
-                        IntStream.range(0, ProcessCluster.MEMBERS)
-                                .forEach(i -> standby.awaitKey(i, ProcessCluster.READY)));
+        return unstarted(directory, source.certificates, flags).startAll(ClusterCopies::awaitCopy);
+    }
+
+    private static void awaitCopy(BenchCluster standby) {
+        IntStream.range(0, standby.size()).forEach(i -> standby.awaitKey(i, BenchCluster.READY));
     }
 
     /** Restores three members at the same time, starts them and waits until all serve. */
-    public static ProcessCluster startRestored(Path snapshot, Path directory)
+    public static BenchCluster startRestored(Path snapshot, Path directory)
             throws IOException, InterruptedException {
         return startRestored(List.of(snapshot.toString()), directory, null);
     }
 
     /** As above, from the backup that these arguments of {@code snapshot restore} name. */
-    public static ProcessCluster startRestored(
+    public static BenchCluster startRestored(
             List<String> origin, Path directory, @Nullable BenchCertificates certificates)
             throws IOException, InterruptedException {
-        ProcessCluster cluster = ProcessCluster.unstarted(directory, certificates, List.of());
+        BenchCluster cluster = unstarted(directory, certificates, List.of());
         List<Callable<String>> restores = new ArrayList<>();
-        for (int i = 0; i < ProcessCluster.MEMBERS; i++) {
-            var command =
-                    new ArrayList<>(List.of(ProcessCluster.launcher(), "snapshot", "restore"));
+        for (int i = 0; i < BenchCluster.MEMBERS; i++) {
+            var command = new ArrayList<>(List.of(ServerProduct.launcher(), "snapshot", "restore"));
             command.addAll(origin);
-            command.addAll(cluster.identityFlags(i));
+            command.addAll(cluster.identityFlags(i, cluster.data(i)));
             restores.add(() -> ExternalCommands.run(command));
         }
-        try (ExecutorService threads = Executors.newFixedThreadPool(ProcessCluster.MEMBERS)) {
+        try (ExecutorService threads = Executors.newFixedThreadPool(BenchCluster.MEMBERS)) {
             for (Future<String> restore : threads.invokeAll(restores)) {
                 if (restore.state() == Future.State.FAILED) {
                     Throwable cause = restore.exceptionNow();
@@ -65,6 +66,14 @@ public final class ClusterCopies {
                 }
             }
         }
-        return ProcessCluster.start(cluster);
+        return cluster.startAll(BenchCluster::awaitReady);
+    }
+
+    private static BenchCluster unstarted(
+            Path directory, @Nullable BenchCertificates certificates, List<String> flags)
+            throws IOException {
+        int size = BenchCluster.MEMBERS;
+        return new BenchCluster(
+                ServerProduct.JANGADA, directory, size, MemberHosts.LOOPBACK, certificates, flags);
     }
 }

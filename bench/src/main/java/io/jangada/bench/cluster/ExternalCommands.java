@@ -1,5 +1,7 @@
 package io.jangada.bench.cluster;
 
+import io.jangada.testing.cluster.LoggedProcess;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -12,8 +14,7 @@ public final class ExternalCommands {
     /** Returns what the command printed on both streams; throws if it failed. */
     public static String run(List<String> command) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        ProcessCluster.useCurrentBuild(builder);
-        Process process = builder.start();
+        Process process = LoggedProcess.useCurrentBuild(builder).start();
         process.getOutputStream().close();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (process.waitFor() != 0) {

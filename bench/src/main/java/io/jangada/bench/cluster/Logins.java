@@ -25,29 +25,29 @@ public final class Logins {
     private Logins() {}
 
     /** From now on, the load runs as a user that may write only its keys, and the rest as root. */
-    public static void enable(ProcessCluster cluster) {
+    public static void enable(BenchCluster cluster) {
         var auth = stub(cluster);
         enable(auth, "key-", "key.");
-        cluster.useLogins(logIn(auth, ROOT), logIn(auth, WRITER));
+        cluster.channels.useLogins(logIn(auth, ROOT), logIn(auth, WRITER));
     }
 
     /**
      * From now on, the load logs in as a user that may write only this range. The rest has the role
      * root by the client certificate, which also a restarted member accepts.
      */
-    public static void enableBesideCertificate(ProcessCluster cluster, String from, String end) {
+    public static void enableBesideCertificate(BenchCluster cluster, String from, String end) {
         enable(stub(cluster), from, end, BenchCertificates.CLIENT);
         renew(cluster);
     }
 
     /** Gives the load a new token, since a restarted member may not know the old one. */
-    public static void renew(ProcessCluster cluster) {
-        cluster.useLogins(
+    public static void renew(BenchCluster cluster) {
+        cluster.channels.useLogins(
                 MetadataUtils.newAttachHeadersInterceptor(new Metadata()),
                 logIn(stub(cluster), WRITER));
     }
 
-    private static AuthGrpc.AuthBlockingStub stub(ProcessCluster cluster) {
+    private static AuthGrpc.AuthBlockingStub stub(BenchCluster cluster) {
         return AuthGrpc.newBlockingStub(cluster.control()).withDeadlineAfter(1, TimeUnit.MINUTES);
     }
 

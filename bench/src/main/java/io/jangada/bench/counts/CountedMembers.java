@@ -2,10 +2,10 @@ package io.jangada.bench.counts;
 
 import com.sun.management.ThreadMXBean;
 
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.ChildJvm;
 import io.jangada.bench.cluster.LoopbackPorts;
 import io.jangada.bench.cluster.Polling;
-import io.jangada.bench.cluster.ProcessCluster;
 import io.jangada.bench.cluster.ThreadUsage.Stage;
 import io.jangada.embedded.internal.host.HostEnvironment;
 import io.jangada.frontend.memory.MemoryBudget;
@@ -98,10 +98,10 @@ final class CountedMembers {
 
     private void start() throws IOException, StartupException {
         List<String> urls =
-                LoopbackPorts.free(2 * ProcessCluster.MEMBERS).stream()
+                LoopbackPorts.free(2 * BenchCluster.MEMBERS).stream()
                         .map(port -> "http://127.0.0.1:" + port)
                         .toList();
-        for (int i = 0; i < ProcessCluster.MEMBERS; i++) {
+        for (int i = 0; i < BenchCluster.MEMBERS; i++) {
             members.add(startMember(i, urls));
         }
         // The members' clock runs fast until the first election.
@@ -115,7 +115,7 @@ final class CountedMembers {
     }
 
     private MemberServer startMember(int i, List<String> urls) throws StartupException {
-        String clientUrl = urls.get(ProcessCluster.MEMBERS + i);
+        String clientUrl = urls.get(BenchCluster.MEMBERS + i);
         List<String> flags =
                 List.of(
                         "--name=m" + i,

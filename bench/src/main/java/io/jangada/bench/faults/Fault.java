@@ -1,6 +1,6 @@
 package io.jangada.bench.faults;
 
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.BenchCluster;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,14 +29,14 @@ public enum Fault {
         this.description = description;
     }
 
-    Injection inject(ProcessCluster cluster, int leader, Path directory)
+    Injection inject(BenchCluster cluster, int leader, Path directory)
             throws IOException, InterruptedException {
         int follower = (leader + 1) % cluster.size();
         return switch (this) {
             case NONE -> () -> true;
-            case LEADER_FSYNC -> DiskFaults.hangFsync(cluster.pid(leader), directory);
-            case FOLLOWER_FSYNC -> DiskFaults.hangFsync(cluster.pid(follower), directory);
-            case FOLLOWER_FULL -> DiskFaults.denySpace(cluster.pid(follower), directory);
+            case LEADER_FSYNC -> DiskFaults.hangFsync(cluster.member(leader).pid(), directory);
+            case FOLLOWER_FSYNC -> DiskFaults.hangFsync(cluster.member(follower).pid(), directory);
+            case FOLLOWER_FULL -> DiskFaults.denySpace(cluster.member(follower).pid(), directory);
             case LEADER_MTU ->
                     PeerNetwork.drop(
                             leader,

@@ -1,12 +1,14 @@
 package io.jangada.bench.faults;
 
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.ExternalCommands;
-import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.cluster.ProcessCluster.MemberHosts;
-import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.cluster.RunDirectory;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.report.BenchOutput;
+import io.jangada.testing.cluster.MemberHosts;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +45,7 @@ record FaultBench(Path directory, Path client, MemberHosts hosts) {
             Files.delete(bench.client);
             BenchOutput.progress("the logs are in " + directory);
             System.out.print(table);
-        } catch (IOException | IllegalStateException failed) {
+        } catch (IOException | UncheckedIOException | IllegalStateException failed) {
             BenchOutput.progress("" + failed.getMessage());
             System.exit(1);
         }
@@ -78,7 +80,7 @@ record FaultBench(Path directory, Path client, MemberHosts hosts) {
             throws IOException, InterruptedException {
         Path logs = Files.createTempDirectory(directory, fault + "-" + product.label + "-");
         try (var cluster =
-                ProcessCluster.start(product, logs, hosts, List.of("--log-level=info"))) {
+                BenchCluster.start(product, logs, hosts, List.of("--log-level=info"))) {
             Path calls = logs.resolve("calls.tsv");
             Process load = startClient(cluster, calls, logs.resolve("client.log"));
             Thread.sleep(WARM_UP);
@@ -96,7 +98,7 @@ record FaultBench(Path directory, Path client, MemberHosts hosts) {
             }
             for (int i = 0; i < cluster.size(); i++) {
                 cluster.kill(i);
-                cluster.deleteData(i);
+                RunDirectory.delete(cluster.data(i));
             }
             FailedCalls result = FailedCalls.count(Files.readAllLines(calls), start.toEpochMilli());
             BenchOutput.progress(
@@ -112,7 +114,7 @@ record FaultBench(Path directory, Path client, MemberHosts hosts) {
         }
     }
 
-    private Process startClient(ProcessCluster cluster, Path calls, Path log) throws IOException {
+    private Process startClient(BenchCluster cluster, Path calls, Path log) throws IOException {
         List<String> command = new ArrayList<>(List.of(client.toString()));
         IntStream.range(0, cluster.size()).mapToObj(cluster::clientUrl).forEach(command::add);
         return new ProcessBuilder(command)

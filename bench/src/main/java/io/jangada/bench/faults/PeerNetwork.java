@@ -1,8 +1,8 @@
 package io.jangada.bench.faults;
 
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.ExternalCommands;
-import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.cluster.ProcessCluster.MemberHosts;
+import io.jangada.testing.cluster.MemberHosts;
 
 import java.io.IOException;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * only the peers' packets are forwarded, and only those can be dropped. It changes mounts and
  * routes, and must run in the {@link FaultSandbox}.
  */
-final class PeerNetwork {
+final class PeerNetwork implements MemberHosts {
     private static final Pattern DROPPED = Pattern.compile("counter packets [1-9]");
 
     private static final String ROUTER =
@@ -39,11 +39,20 @@ final class PeerNetwork {
 
     static MemberHosts create() throws IOException, InterruptedException {
         ExternalCommands.run(List.of("sh", "-ec", ROUTER));
-        for (int i = 0; i < ProcessCluster.MEMBERS; i++) {
+        for (int i = 0; i < BenchCluster.MEMBERS; i++) {
             ExternalCommands.run(List.of("sh", "-ec", MEMBER, "sh", "" + i));
         }
-        return new MemberHosts(
-                PeerNetwork::address, i -> List.of("nsenter", "--net=/run/netns/m" + i));
+        return new PeerNetwork();
+    }
+
+    @Override
+    public String host(int member) {
+        return address(member);
+    }
+
+    @Override
+    public List<String> commandPrefix(int member) {
+        return List.of("nsenter", "--net=/run/netns/m" + member);
     }
 
     private static String address(int member) {

@@ -13,7 +13,7 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.report.LoadMeasurement;
 
 import org.HdrHistogram.ConcurrentHistogram;
@@ -62,7 +62,7 @@ public final class ClosedLoopLoad {
         }
     }
 
-    private final ProcessCluster cluster;
+    private final BenchCluster cluster;
     private final ByteString[] keys;
     private final ByteString[] values;
 
@@ -71,15 +71,15 @@ public final class ClosedLoopLoad {
 
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
-    public ClosedLoopLoad(ProcessCluster cluster) {
+    public ClosedLoopLoad(BenchCluster cluster) {
         this(cluster, KEYS);
     }
 
-    public ClosedLoopLoad(ProcessCluster cluster, int keyCount) {
+    public ClosedLoopLoad(BenchCluster cluster, int keyCount) {
         this(cluster, keyCount, VALUE_BYTES);
     }
 
-    public ClosedLoopLoad(ProcessCluster cluster, int keyCount, int valueBytes) {
+    public ClosedLoopLoad(BenchCluster cluster, int keyCount, int valueBytes) {
         this.cluster = cluster;
         this.values = new ByteString[Math.min(VALUES, keyCount)];
         this.keys = new ByteString[keyCount];
@@ -89,7 +89,7 @@ public final class ClosedLoopLoad {
         Arrays.setAll(values, _ -> KvRequests.randomValue(random, valueBytes));
     }
 
-    public ProcessCluster cluster() {
+    public BenchCluster cluster() {
         return cluster;
     }
 
@@ -116,7 +116,7 @@ public final class ClosedLoopLoad {
         ConcurrentHistogram latencies = new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(1), 3);
         CountDownLatch running = new CountDownLatch(clients);
         try {
-            long cpu = cluster.cpuMicros();
+            long cpu = cluster.usage.cpuMicros();
             long start = System.nanoTime();
             Run run = new Run(start + (long) (seconds * 1e9), latencies::recordValue, running);
             for (int i = 0; i < clients; i++) {
@@ -142,7 +142,7 @@ public final class ClosedLoopLoad {
                         cluster.product.label + " failed an operation: " + failed, failed);
             }
             return LoadMeasurement.of(
-                    latencies, (System.nanoTime() - start) / 1e9, cluster.cpuMicros() - cpu);
+                    latencies, (System.nanoTime() - start) / 1e9, cluster.usage.cpuMicros() - cpu);
         } finally {
             channels.forEach(ManagedChannel::shutdownNow);
         }
@@ -159,7 +159,7 @@ public final class ClosedLoopLoad {
         int leader = cluster.leader();
         return IntStream.range(0, count)
                 .map(i -> leaderOnly ? leader : (leader + 1 + i) % cluster.size())
-                .mapToObj(cluster::connectForLoad)
+                .mapToObj(cluster.channels::connectForLoad)
                 .toList();
     }
 

@@ -19,7 +19,7 @@ import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.api.mvccpb.Event;
 import io.jangada.api.mvccpb.KeyValue;
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.report.LoadMeasurement;
 
 import org.HdrHistogram.ConcurrentHistogram;
@@ -57,7 +57,7 @@ public final class KubernetesLoad {
     public record KubernetesMeasurement(
             LoadMeasurement updates, LoadMeasurement lists, LoadMeasurement events) {}
 
-    private final ProcessCluster cluster;
+    private final BenchCluster cluster;
     private final ByteString[] keys = new ByteString[OBJECTS];
     private final ByteString[] bodies = new ByteString[OBJECTS];
 
@@ -65,7 +65,7 @@ public final class KubernetesLoad {
     private final AtomicLongArray revisions = new AtomicLongArray(OBJECTS);
 
     /** Creates the objects in the cluster. */
-    public KubernetesLoad(ProcessCluster cluster) {
+    public KubernetesLoad(BenchCluster cluster) {
         this.cluster = cluster;
         Random random = new Random(7);
         for (int i = 0; i < OBJECTS; i++) {
@@ -106,8 +106,8 @@ public final class KubernetesLoad {
     }
 
     /** Hashes the keys, values, versions and revisions in one member's own copy of the objects. */
-    public static HashCode hashObjects(ProcessCluster copy, int member, long revision) {
-        ManagedChannel channel = copy.connect(member);
+    public static HashCode hashObjects(BenchCluster copy, int member, long revision) {
+        ManagedChannel channel = copy.channels.connect(member);
         try {
             Hasher hasher = Hashing.sha256().newHasher();
             readAll(channel, RangeRequest.newBuilder().setSerializable(true).setRevision(revision))
@@ -136,7 +136,7 @@ public final class KubernetesLoad {
         return objects;
     }
 
-    public ProcessCluster cluster() {
+    public BenchCluster cluster() {
         return cluster;
     }
 
@@ -161,7 +161,7 @@ public final class KubernetesLoad {
             for (int i = 0; i < cluster.size(); i++) {
                 int member = (leader + 1 + i) % cluster.size();
                 if (!cluster.isStopped(member)) {
-                    channels.add(cluster.connectForLoad(member));
+                    channels.add(cluster.channels.connectForLoad(member));
                 }
             }
             return new Run().measure(channels, seconds);
@@ -189,7 +189,7 @@ public final class KubernetesLoad {
             await(
                     "not all watches were created",
                     () -> watchesCreated.get() == RESOURCES * channels.size());
-            long cpu = cluster.cpuMicros();
+            long cpu = cluster.usage.cpuMicros();
             long start = System.nanoTime();
             long end = start + (long) (seconds * 1e9);
             for (int i = 0; i < UPDATERS; i++) {
@@ -208,7 +208,7 @@ public final class KubernetesLoad {
             await(
                     "not every update caused one event per watch",
                     () -> events.getTotalCount() == updates.getTotalCount() * channels.size());
-            long cpuMicros = cluster.cpuMicros() - cpu;
+            long cpuMicros = cluster.usage.cpuMicros() - cpu;
             return new KubernetesMeasurement(
                     LoadMeasurement.of(updates, elapsed, cpuMicros),
                     LoadMeasurement.of(lists, elapsed, cpuMicros),

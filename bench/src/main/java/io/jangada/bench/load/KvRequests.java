@@ -8,7 +8,7 @@ import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.mvccpb.KeyValue;
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.BenchCluster;
 
 import org.jspecify.annotations.Nullable;
 
@@ -46,14 +46,14 @@ final class KvRequests {
 
     /** Returns the revisions of the keys from {@code first} to {@code last}, inclusive. */
     static Map<ByteString, Long> revisions(
-            ProcessCluster cluster, ByteString first, ByteString last) {
+            BenchCluster cluster, ByteString first, ByteString last) {
         var range = RangeRequest.newBuilder().setKey(first).setRangeEnd(after(last));
         return stub(cluster.control()).range(range.setKeysOnly(true).build()).getKvsList().stream()
                 .collect(Collectors.toMap(KeyValue::getKey, KeyValue::getModRevision));
     }
 
     static IllegalStateException lostWrite(
-            ProcessCluster cluster, ByteString key, long acknowledged, @Nullable Long read) {
+            BenchCluster cluster, ByteString key, long acknowledged, @Nullable Long read) {
         return new IllegalStateException(
                 "%s acknowledged %s at revision %d, but reading it returns revision %s"
                         .formatted(cluster.product.label, key.toStringUtf8(), acknowledged, read));

@@ -11,7 +11,7 @@ import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.BenchCluster;
 
 import org.HdrHistogram.ConcurrentHistogram;
 
@@ -119,9 +119,9 @@ public final class OpenLoopLoad implements AutoCloseable {
     /** The highest revision acknowledged for each transaction. */
     private final AtomicLongArray acknowledged = new AtomicLongArray(TRANSACTIONS);
 
-    public OpenLoopLoad(ProcessCluster cluster) {
+    public OpenLoopLoad(BenchCluster cluster) {
         for (int i = 0; i < cluster.size() * CHANNELS_EACH; i++) {
-            ManagedChannel channel = cluster.connect(i % cluster.size());
+            ManagedChannel channel = cluster.channels.connect(i % cluster.size());
             channels.add(channel);
             stubs.add(KVGrpc.newStub(channel));
         }

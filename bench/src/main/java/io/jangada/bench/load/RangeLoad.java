@@ -15,7 +15,7 @@ import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.BenchCluster;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -55,9 +55,9 @@ public final class RangeLoad implements AutoCloseable {
     private int historyEvents;
     private int deletedLocks;
 
-    public RangeLoad(ProcessCluster cluster, int valueBytes) {
+    public RangeLoad(BenchCluster cluster, int valueBytes) {
         product = cluster.product.label;
-        channel = cluster.connectForLoad(0);
+        channel = cluster.channels.connectForLoad(0);
         byte[] value = new byte[valueBytes];
         for (int i = 0; i < values.length; i++) {
             random.nextBytes(value);

@@ -6,8 +6,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.Polling;
-import io.jangada.bench.cluster.ProcessCluster;
 
 import org.HdrHistogram.ConcurrentHistogram;
 
@@ -28,7 +28,7 @@ public final class RetryingWriters implements AutoCloseable {
     private static final int PAGE = 1000;
     private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
 
-    private final ProcessCluster cluster;
+    private final BenchCluster cluster;
     private final List<WriterLoop> writers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final WritePauseTracker pauses = new WritePauseTracker();
@@ -36,14 +36,14 @@ public final class RetryingWriters implements AutoCloseable {
             new ConcurrentHistogram(TimeUnit.MINUTES.toNanos(1), 3);
     private volatile boolean stopping;
 
-    public RetryingWriters(ProcessCluster cluster, int count) {
+    public RetryingWriters(BenchCluster cluster, int count) {
         this.cluster = cluster;
         for (int i = 0; i < count; i++) {
             writers.add(new WriterLoop(i));
         }
     }
 
-    public ProcessCluster cluster() {
+    public BenchCluster cluster() {
         return cluster;
     }
 
@@ -65,7 +65,7 @@ public final class RetryingWriters implements AutoCloseable {
             this.number = number;
             this.member = number % cluster.size();
             for (int i = 0; i < cluster.size(); i++) {
-                channels.add(cluster.connect(i));
+                channels.add(cluster.channels.connect(i));
             }
         }
 

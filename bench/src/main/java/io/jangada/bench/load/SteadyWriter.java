@@ -7,8 +7,8 @@ import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.PutResponse;
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.Polling;
-import io.jangada.bench.cluster.ProcessCluster;
 
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
@@ -32,7 +32,7 @@ public final class SteadyWriter implements AutoCloseable {
     /** What became of the puts. */
     public record SteadyMeasurement(long sent, long failed, long p99Micros) {}
 
-    private final ProcessCluster cluster;
+    private final BenchCluster cluster;
     private final ManagedChannel channel;
     private final Thread sender;
     private final ByteString[] keys = new ByteString[KEYS];
@@ -43,12 +43,12 @@ public final class SteadyWriter implements AutoCloseable {
     private volatile boolean stopped;
 
     /** Starts to send. */
-    public SteadyWriter(ProcessCluster cluster, double putsPerSecond) {
+    public SteadyWriter(BenchCluster cluster, double putsPerSecond) {
         this.cluster = cluster;
         for (int i = 0; i < KEYS; i++) {
             keys[i] = ByteString.copyFromUtf8("steady-%017d".formatted(i));
         }
-        channel = cluster.connectToAll();
+        channel = cluster.channels.connectToAll();
         sender =
                 Thread.ofPlatform()
                         .name("steady")

@@ -9,8 +9,8 @@ import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.Polling;
-import io.jangada.bench.cluster.ProcessCluster;
 import io.jangada.bench.report.BenchOutput;
 
 import java.util.HexFormat;
@@ -35,15 +35,15 @@ public final class StoreFiller {
     /** Odd, so that multiplying by it maps different numbers to different keys. */
     private static final long SCATTER = 0x9e3779b97f4a7c15L;
 
-    private final ProcessCluster cluster;
+    private final BenchCluster cluster;
     private final int valueBytes;
     private final int putsPerTxn;
 
-    public StoreFiller(ProcessCluster cluster) {
+    public StoreFiller(BenchCluster cluster) {
         this(cluster, DEFAULT_VALUE_BYTES);
     }
 
-    public StoreFiller(ProcessCluster cluster, int valueBytes) {
+    public StoreFiller(BenchCluster cluster, int valueBytes) {
         this.cluster = cluster;
         this.valueBytes = valueBytes;
         this.putsPerTxn = Math.min(TXN_PUTS_MAX, TXN_BYTES_MAX / valueBytes);
@@ -56,7 +56,7 @@ public final class StoreFiller {
 
     /** Writes the keys with the numbers from 0 up to {@code keys}. */
     public void fillKeys(long keys) {
-        ManagedChannel channel = cluster.connect(cluster.leader());
+        ManagedChannel channel = cluster.channels.connect(cluster.leader());
         try {
             for (long first = 0; first < keys; first += putsPerTxn) {
                 TxnRequest txn = transaction(first, Math.min(keys, first + putsPerTxn));
@@ -93,7 +93,7 @@ public final class StoreFiller {
     public void verifySample(int member, long keys) {
         cluster.awaitServing(member);
         Random random = new Random(member);
-        ManagedChannel channel = cluster.connect(member);
+        ManagedChannel channel = cluster.channels.connect(member);
         try {
             for (int i = 0; i < SAMPLE_KEYS; i++) {
                 long number = random.nextLong(keys);

@@ -14,7 +14,7 @@ import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchRequest;
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.LoadMeasurement;
 
@@ -50,7 +50,7 @@ public final class WatchLoad extends LoadRun {
     private static final CallOptions DIRECT_EXECUTOR =
             CallOptions.DEFAULT.withExecutor(Runnable::run);
 
-    private final ProcessCluster cluster;
+    private final BenchCluster cluster;
     private final AtomicInteger watchesCreated = new AtomicInteger();
     private final AtomicInteger acknowledged = new AtomicInteger();
 
@@ -63,7 +63,7 @@ public final class WatchLoad extends LoadRun {
     /** The latency of the puts, because writers may pay for what helps watchers. */
     private final Histogram putLatencies = new ConcurrentHistogram(3);
 
-    public WatchLoad(ProcessCluster cluster) {
+    public WatchLoad(BenchCluster cluster) {
         super(cluster.product.label, TIMEOUT_SECONDS);
         this.cluster = cluster;
     }
@@ -85,10 +85,10 @@ public final class WatchLoad extends LoadRun {
         try {
             int first = cluster.leader() + 1;
             for (int i = 0; i < ClosedLoopLoad.connectionCount(watchers, cluster.size()); i++) {
-                watching.add(cluster.connect((first + i) % cluster.size()));
+                watching.add(cluster.channels.connect((first + i) % cluster.size()));
             }
             for (int i = 0; i < cluster.size(); i++) {
-                writing.add(cluster.connectForLoad(i));
+                writing.add(cluster.channels.connectForLoad(i));
             }
             return run(watching, writing, watchers, seconds);
         } finally {
@@ -118,7 +118,7 @@ public final class WatchLoad extends LoadRun {
             streams.get(i % streams.size()).onNext(all);
         }
         await("not all watches were created", () -> watchesCreated.get() == watchers);
-        long cpu = cluster.cpuMicros();
+        long cpu = cluster.usage.cpuMicros();
         long start = System.nanoTime();
         int rate = Math.clamp(EVENTS_PER_SECOND / watchers, 1, PUTS_PER_SECOND);
         int puts = (int) Math.ceil(seconds * rate);
@@ -138,7 +138,7 @@ public final class WatchLoad extends LoadRun {
                                 putLatencies.getValueAtPercentile(99) / 1000,
                                 rejected.get()));
         double elapsed = (System.nanoTime() - start) / 1e9;
-        long cpuMicros = cluster.cpuMicros() - cpu;
+        long cpuMicros = cluster.usage.cpuMicros() - cpu;
         return new WatchMeasurement(
                 LoadMeasurement.of(latencies, elapsed, cpuMicros),
                 LoadMeasurement.of(putLatencies, elapsed, cpuMicros));

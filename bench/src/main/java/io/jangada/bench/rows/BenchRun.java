@@ -1,9 +1,9 @@
 package io.jangada.bench.rows;
 
 import io.jangada.bench.cluster.BenchCertificates;
-import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.RunDirectory;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.Figure;
 import io.jangada.bench.report.Paired;
@@ -111,11 +111,11 @@ public final class BenchRun {
             var certificates = tls ? BenchCertificates.create(data.resolve("certificates")) : null;
             BenchOutput.progress("starting " + members + " members of each product in " + data);
             try (var ours =
-                            ProcessCluster.start(
+                            BenchCluster.start(
                                     ServerProduct.JANGADA, data, members, certificates);
                     var theirs =
-                            ProcessCluster.start(ServerProduct.ETCD, data, members, certificates)) {
-                if (!ours.hasAotCache()) {
+                            BenchCluster.start(ServerProduct.ETCD, data, members, certificates)) {
+                if (!ours.usage.hasAotCache()) {
                     BenchOutput.progress(
                             "warning: the members have no AOT cache, so they start slower than"
                                     + " installed ones; remove target/built and run again without"

@@ -3,11 +3,11 @@ package io.jangada.bench.rows;
 import static io.jangada.bench.load.ClosedLoopLoad.OperationKind.GET;
 import static io.jangada.bench.load.ClosedLoopLoad.OperationKind.PUT;
 
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.ExternalCommands;
 import io.jangada.bench.cluster.Logins;
-import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
 import io.jangada.bench.cluster.ProcessCounters;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.ClosedLoopLoad;
 import io.jangada.bench.load.ClosedLoopLoad.OperationKind;
 import io.jangada.bench.load.KubernetesLoad;
@@ -45,8 +45,8 @@ final class Comparison {
 
     private record Restart(double readyCpuSeconds, LoadMeasurement load) {}
 
-    private final ProcessCluster ours;
-    private final ProcessCluster theirs;
+    private final BenchCluster ours;
+    private final BenchCluster theirs;
     private final Settings settings;
     private final Path directory;
     private final boolean warmsUpWatches;
@@ -57,8 +57,8 @@ final class Comparison {
     private @Nullable Paired<ClosedLoopLoad> loads;
 
     Comparison(
-            ProcessCluster ours,
-            ProcessCluster theirs,
+            BenchCluster ours,
+            BenchCluster theirs,
             Settings settings,
             Path directory,
             boolean warmsUpWatches) {
@@ -75,31 +75,33 @@ final class Comparison {
     List<Figure> idle() throws InterruptedException {
         long nanos = (long) (settings.seconds(Flag.IDLE_SECONDS) * 1e9);
         TimeUnit.NANOSECONDS.sleep(nanos);
-        long ourMicros = ours.cpuMicros();
-        long theirMicros = theirs.cpuMicros();
+        long ourMicros = ours.usage.cpuMicros();
+        long theirMicros = theirs.usage.cpuMicros();
         long start = System.nanoTime();
         TimeUnit.NANOSECONDS.sleep(nanos);
         double memberSeconds = ours.size() * (System.nanoTime() - start) / 1e9;
         return TargetFigures.idle(
-                Paired.of(ours.cpuMicros() - ourMicros, theirs.cpuMicros() - theirMicros)
+                Paired.of(
+                                ours.usage.cpuMicros() - ourMicros,
+                                theirs.usage.cpuMicros() - theirMicros)
                         .map(micros -> micros / 1e3 / memberSeconds),
                 Paired.of(ours, theirs)
-                        .map(cluster -> cluster.statusBytesMax("VmRSS") / (double) (1 << 20)));
+                        .map(each -> each.usage.statusBytesMax("VmRSS") / (double) (1 << 20)));
     }
 
     List<Figure> cli() throws IOException, InterruptedException {
         return TargetFigures.cli(
                 Paired.of(
-                        getCpuSeconds(ProcessCluster.launcher(), ours),
+                        getCpuSeconds(ServerProduct.launcher(), ours),
                         getCpuSeconds("etcdctl", theirs)));
     }
 
     /**
      * Returns the mean CPU time of a {@code get} command, after one run that fills the page cache.
      */
-    private static double getCpuSeconds(String program, ProcessCluster cluster)
+    private static double getCpuSeconds(String program, BenchCluster cluster)
             throws IOException, InterruptedException {
-        String key = ProcessCluster.READY.toStringUtf8();
+        String key = BenchCluster.READY.toStringUtf8();
         List<String> command = List.of(program, "--endpoints", cluster.clientUrl(0), "get", key);
         String output = ExternalCommands.run(command);
         if (!output.lines().toList().contains(key)) {
@@ -257,7 +259,7 @@ final class Comparison {
     }
 
     /** The time for writing the keys counts as warm-up, up to half of it. */
-    private ClosedLoopLoad fillAndWarmUp(ProcessCluster cluster) throws InterruptedException {
+    private ClosedLoopLoad fillAndWarmUp(BenchCluster cluster) throws InterruptedException {
         BenchOutput.progress("writing the keys of " + cluster.product.label);
         ClosedLoopLoad load = new ClosedLoopLoad(cluster, settings.count(Flag.KEYS));
         long start = System.nanoTime();
@@ -275,7 +277,7 @@ final class Comparison {
         return load;
     }
 
-    private static double limitWarmUp(ProcessCluster cluster, double seconds) {
+    private static double limitWarmUp(BenchCluster cluster, double seconds) {
         return cluster.product == ServerProduct.ETCD
                 ? Math.min(seconds, ETCD_WARM_UP_MAX_SECONDS)
                 : seconds;

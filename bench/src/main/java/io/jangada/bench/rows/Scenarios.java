@@ -10,9 +10,9 @@ import static io.jangada.bench.rows.Flag.TIMES;
 import static io.jangada.bench.rows.Flag.VALUE_BYTES;
 import static io.jangada.bench.rows.Flag.WARMUP;
 
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.ExternalCommands;
-import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.counts.Ceilings;
 import io.jangada.bench.counts.Count;
 import io.jangada.bench.counts.CountsBench;
@@ -131,9 +131,9 @@ final class Scenarios {
             String target = data.resolve("target").toString();
             Paired<LoadMeasurement> measured;
             try (var ours =
-                            ProcessCluster.start(
+                            BenchCluster.start(
                                     ServerProduct.JANGADA, with, List.of("--backup-to=" + target));
-                    var plain = ProcessCluster.start(ServerProduct.JANGADA, without, List.of())) {
+                    var plain = BenchCluster.start(ServerProduct.JANGADA, without, List.of())) {
                 ClosedLoopLoad a = new ClosedLoopLoad(ours, settings.count(KEYS));
                 ClosedLoopLoad b = new ClosedLoopLoad(plain, settings.count(KEYS));
                 b.run(PUT, 100, false, settings.seconds(WARMUP));
@@ -149,7 +149,7 @@ final class Scenarios {
             BenchOutput.progress(
                     ExternalCommands.run(
                             List.of(
-                                    ProcessCluster.launcher(),
+                                    ServerProduct.launcher(),
                                     "backup",
                                     "verify",
                                     "--from",

@@ -1,6 +1,6 @@
 package io.jangada.bench.rows;
 
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.ThreadUsage;
 import io.jangada.bench.cluster.ThreadUsage.Stage;
 import io.jangada.bench.report.LoadMeasurement;
@@ -16,15 +16,15 @@ import java.util.stream.Stream;
 
 /** Adds up the CPU time of a cluster's threads by stage, over several measurements. */
 final class StageCpu {
-    private final ProcessCluster cluster;
+    private final BenchCluster cluster;
     private final Map<Stage, Long> nanos = new EnumMap<>(Stage.class);
 
-    StageCpu(ProcessCluster cluster) {
+    StageCpu(BenchCluster cluster) {
         this.cluster = cluster;
     }
 
     /** Takes a measurement, which counts if {@code measured} is this cluster. */
-    <T> T during(ProcessCluster measured, Paired.Measurement<ProcessCluster, T> measurement)
+    <T> T during(BenchCluster measured, Paired.Measurement<BenchCluster, T> measurement)
             throws IOException, InterruptedException {
         if (!measured.equals(cluster)) {
             return measurement.take(measured);
@@ -44,7 +44,7 @@ final class StageCpu {
     private Stream<ThreadUsage> threads() {
         return IntStream.range(0, cluster.size())
                 .boxed()
-                .flatMap(member -> ThreadUsage.of(cluster.pid(member)).stream());
+                .flatMap(member -> ThreadUsage.of(cluster.member(member).pid()).stream());
     }
 
     Map<Stage, Double> microsPerOperation(List<LoadMeasurement> measured) {

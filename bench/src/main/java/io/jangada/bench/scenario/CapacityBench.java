@@ -2,11 +2,13 @@ package io.jangada.bench.scenario;
 
 import io.jangada.api.etcdserverpb.HashKVRequest;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
-import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.ProcessCounters;
+import io.jangada.bench.cluster.RunDirectory;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.StoreFiller;
 import io.jangada.bench.report.BenchOutput;
+import io.jangada.testing.cluster.LoggedProcess;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,12 +32,12 @@ public final class CapacityBench {
      */
     public record Step(String name, double seconds, long peakBytes, long diskBytes) {}
 
-    private final ProcessCluster cluster;
+    private final BenchCluster cluster;
     private final Path directory;
     private final List<Step> steps = new ArrayList<>();
     private long stepStartNanos = System.nanoTime();
 
-    private CapacityBench(ProcessCluster cluster, Path directory) {
+    private CapacityBench(BenchCluster cluster, Path directory) {
         this.cluster = cluster;
         this.directory = directory;
     }
@@ -43,7 +45,7 @@ public final class CapacityBench {
     /** Returns the steps, or throws if the restored store differs from the original. */
     public static List<Step> run(Path directory, long keys, int valueBytes)
             throws IOException, InterruptedException {
-        try (var cluster = ProcessCluster.start(ServerProduct.JANGADA, directory, 1, null)) {
+        try (var cluster = BenchCluster.start(ServerProduct.JANGADA, directory, 1, null)) {
             var bench = new CapacityBench(cluster, directory);
             var filler = new StoreFiller(cluster, valueBytes);
             filler.fillKeys(keys);
@@ -82,13 +84,14 @@ public final class CapacityBench {
     private void backUpAndRestore() throws IOException, InterruptedException {
         Path backup = directory.resolve("backup.db");
         runSnapshotCommand("save", backup, List.of("--endpoints=" + cluster.clientUrl(0)));
-        endStep("back up", cluster.residentBytesMax(), Files.size(backup));
+        endStep("back up", cluster.usage.residentBytesMax(), Files.size(backup));
         cluster.terminate(0);
-        cluster.deleteData(0);
+        RunDirectory.delete(cluster.data(0));
 
         stepStartNanos = System.nanoTime();
-        long toolPeakBytes = runSnapshotCommand("restore", backup, cluster.identityFlags(0));
-        endStep("restore", toolPeakBytes, cluster.diskBytes(0));
+        List<String> identity = cluster.identityFlags(0, cluster.data(0));
+        long toolPeakBytes = runSnapshotCommand("restore", backup, identity);
+        endStep("restore", toolPeakBytes, cluster.usage.diskBytes(0));
         Files.delete(backup);
 
         stepStartNanos = System.nanoTime();
@@ -101,21 +104,15 @@ public final class CapacityBench {
             throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(
-                        List.of(ProcessCluster.launcher(), "snapshot", action, backup.toString()));
+                        List.of(ServerProduct.launcher(), "snapshot", action, backup.toString()));
         command.addAll(flags);
         Path log = directory.resolve(action + ".log");
-        ProcessBuilder builder =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
-        ProcessCluster.useCurrentBuild(builder);
-        Process tool = builder.start();
-        try {
-            long peakBytes = awaitExit(tool);
-            if (tool.exitValue() != 0) {
+        try (var tool = new LoggedProcess(log, new ProcessBuilder(command))) {
+            long peakBytes = awaitExit(tool.process);
+            if (tool.awaitExit() != 0) {
                 throw new IOException("snapshot " + action + " failed; see " + log);
             }
             return peakBytes;
-        } finally {
-            tool.destroyForcibly();
         }
     }
 
@@ -136,7 +133,7 @@ public final class CapacityBench {
     }
 
     private void endMemberStep(String name) throws IOException {
-        endStep(name, cluster.residentBytesMax(), cluster.diskBytes(0));
+        endStep(name, cluster.usage.residentBytesMax(), cluster.usage.diskBytes(0));
     }
 
     private void endStep(String name, long peakBytes, long diskBytes) {

@@ -1,7 +1,7 @@
 package io.jangada.bench.scenario;
 
-import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.cluster.BenchCluster;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.ClosedLoopLoad;
 import io.jangada.bench.load.ClosedLoopLoad.OperationKind;
 import io.jangada.bench.report.BenchOutput;
@@ -84,8 +84,8 @@ public record ClusterBench(double seconds, double warmUpSeconds) {
     public List<WorkloadResult> run(Path directory, List<BenchWorkload> rows)
             throws IOException, InterruptedException {
         BenchOutput.progress("starting three members of each product in " + directory);
-        try (var ours = ProcessCluster.start(ServerProduct.JANGADA, directory, List.of());
-                var theirs = ProcessCluster.start(ServerProduct.ETCD, directory, List.of())) {
+        try (var ours = BenchCluster.start(ServerProduct.JANGADA, directory, List.of());
+                var theirs = BenchCluster.start(ServerProduct.ETCD, directory, List.of())) {
             ClosedLoopLoad a = new ClosedLoopLoad(ours);
             ClosedLoopLoad b = new ClosedLoopLoad(theirs);
             boolean keys = !rows.stream().allMatch(BenchWorkload::needsOwnWarmUp);

@@ -1,8 +1,8 @@
 package io.jangada.bench.scenario;
 
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.Polling;
-import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.RetryingWriters;
 import io.jangada.bench.report.BenchOutput;
 
@@ -43,15 +43,15 @@ public record FailoverBench(int rounds, int clients, double warmUpSeconds, int e
                         "--heartbeat-interval",
                         "" + electionMillis / 10);
         BenchOutput.progress("starting three members of each product in " + directory);
-        try (ProcessCluster ours = ProcessCluster.start(ServerProduct.JANGADA, directory, flags);
-                ProcessCluster theirs =
-                        ProcessCluster.start(ServerProduct.ETCD, directory, flags)) {
+        try (BenchCluster ours = BenchCluster.start(ServerProduct.JANGADA, directory, flags);
+                BenchCluster theirs =
+                        BenchCluster.start(ServerProduct.ETCD, directory, flags)) {
             return run(ours, theirs);
         }
     }
 
     /** Measures running clusters, which must have this benchmark's election timeout. */
-    public FailoverResult run(ProcessCluster ours, ProcessCluster theirs)
+    public FailoverResult run(BenchCluster ours, BenchCluster theirs)
             throws IOException, InterruptedException {
         try (RetryingWriters a = new RetryingWriters(ours, clients);
                 RetryingWriters b = new RetryingWriters(theirs, clients)) {
@@ -87,7 +87,7 @@ public record FailoverBench(int rounds, int clients, double warmUpSeconds, int e
 
     private static FailoverPauses measure(RetryingWriters writers)
             throws IOException, InterruptedException {
-        ProcessCluster cluster = writers.cluster();
+        BenchCluster cluster = writers.cluster();
         writers.start();
         writers.awaitMore(WRITES_PER_PHASE);
         LockSupport.parkNanos(STEADY_NANOS);

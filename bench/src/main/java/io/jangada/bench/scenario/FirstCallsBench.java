@@ -9,9 +9,10 @@ import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.Polling;
-import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.cluster.ServerProduct;
+import io.jangada.testing.cluster.MemberHosts;
 
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -41,7 +42,9 @@ public final class FirstCallsBench {
     /** Starts a member with {@code command}, and measures it. */
     public static FirstCalls run(ServerProduct product, List<String> command, Path directory)
             throws IOException {
-        try (ProcessCluster member = ProcessCluster.launchAlone(product, command, directory)) {
+        try (BenchCluster member =
+                new BenchCluster(product, directory, 1, MemberHosts.LOOPBACK, null, List.of())) {
+            member.start(0, member.command(0, member.data(0), command));
             Polling.untilTrue(
                     command.getFirst() + " did not become healthy", () -> isHealthy(member));
             TxnRequest.Builder create = TxnRequest.newBuilder();
@@ -72,7 +75,7 @@ public final class FirstCallsBench {
         }
     }
 
-    private static boolean isHealthy(ProcessCluster member) {
+    private static boolean isHealthy(BenchCluster member) {
         LockSupport.parkNanos(HEALTH_INTERVAL_NANOS);
         try {
             var check =

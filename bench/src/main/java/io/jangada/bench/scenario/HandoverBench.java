@@ -1,7 +1,7 @@
 package io.jangada.bench.scenario;
 
-import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.cluster.BenchCluster;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.RetryingWriters;
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.Paired;
@@ -26,8 +26,8 @@ public record HandoverBench(int times, double warmUpSeconds) {
         List<String> flags = List.of("--election-timeout", "" + ELECTION_TIMEOUT_MILLIS);
 
         BenchOutput.progress("starting three members of each product in " + directory);
-        try (ProcessCluster ours = ProcessCluster.start(ServerProduct.JANGADA, directory, flags);
-                ProcessCluster theirs = ProcessCluster.start(ServerProduct.ETCD, directory, flags);
+        try (BenchCluster ours = BenchCluster.start(ServerProduct.JANGADA, directory, flags);
+                BenchCluster theirs = BenchCluster.start(ServerProduct.ETCD, directory, flags);
                 RetryingWriters ourWriters = new RetryingWriters(ours, CLIENTS);
                 RetryingWriters theirWriters = new RetryingWriters(theirs, CLIENTS)) {
             List<RetryingWriters> both = List.of(ourWriters, theirWriters);
@@ -55,7 +55,7 @@ public record HandoverBench(int times, double warmUpSeconds) {
 
     private static double stopLeader(RetryingWriters writers)
             throws IOException, InterruptedException {
-        ProcessCluster cluster = writers.cluster();
+        BenchCluster cluster = writers.cluster();
         int leader = cluster.leader();
         double pause = longestPauseMillis(writers, () -> cluster.terminate(leader));
         cluster.restartAndAwait(leader);

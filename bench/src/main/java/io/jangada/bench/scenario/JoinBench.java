@@ -4,7 +4,9 @@ import com.google.protobuf.ByteString;
 
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.BenchCluster;
+import io.jangada.bench.cluster.Learner;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.RetryingWriters;
 import io.jangada.bench.load.StoreFiller;
 import io.jangada.bench.report.BenchOutput;
@@ -53,11 +55,11 @@ public record JoinBench(int mebibytes) {
             double beforeMillis,
             double duringMillis) {}
 
-    public JoinResult run(ProcessCluster.ServerProduct product, Path directory)
+    public JoinResult run(ServerProduct product, Path directory)
             throws IOException, InterruptedException {
         BenchOutput.progress("starting three members of " + product.label + " in " + directory);
-        try (ProcessCluster cluster =
-                        ProcessCluster.start(product, directory, RestartBench.FREQUENT_SNAPSHOTS);
+        try (BenchCluster cluster =
+                        BenchCluster.start(product, directory, RestartBench.FREQUENT_SNAPSHOTS);
                 RetryingWriters writers = new RetryingWriters(cluster, CLIENTS)) {
             BenchOutput.progress("writing " + mebibytes + " MiB");
             StoreFiller filler = new StoreFiller(cluster);
@@ -69,14 +71,14 @@ public record JoinBench(int mebibytes) {
             cluster.restartWith(List.of());
             writers.reconnect();
             writers.start();
-            long id = cluster.addLearner();
+            Learner learner = Learner.add(cluster);
             BenchOutput.progress(
                     "warming up for " + TimeUnit.NANOSECONDS.toSeconds(WARM_UP_NANOS) + " s");
             LockSupport.parkNanos(WARM_UP_NANOS);
             writers.takeP99Millis();
             LockSupport.parkNanos(BASELINE_NANOS);
             BenchOutput.progress("starting the fourth member");
-            JoinResult joined = join(cluster, id, writers);
+            JoinResult joined = join(cluster, learner, writers);
             writers.stop();
             BenchOutput.progress("verifying the acknowledged writes");
             BenchOutput.progress("verified " + writers.verify() + " puts");
@@ -84,26 +86,26 @@ public record JoinBench(int mebibytes) {
         }
     }
 
-    private static JoinResult join(ProcessCluster cluster, long id, RetryingWriters writers)
+    private static JoinResult join(BenchCluster cluster, Learner learner, RetryingWriters writers)
             throws IOException {
         KVGrpc.newBlockingStub(cluster.control())
                 .withDeadlineAfter(10, TimeUnit.SECONDS)
                 .put(PutRequest.newBuilder().setKey(LAST).build());
         double before = writers.takeP99Millis();
         long startNanos = System.nanoTime();
-        int learner = cluster.startLearner();
-        cluster.awaitKey(learner, LAST);
+        cluster.start(learner.index());
+        cluster.awaitKey(learner.index(), LAST);
         double reads = (System.nanoTime() - startNanos) / 1e9;
-        cluster.promote(id);
+        learner.promote();
         double votes = (System.nanoTime() - startNanos) / 1e9;
         double during = writers.takeP99Millis();
-        cluster.awaitServing(learner);
+        cluster.awaitServing(learner.index());
         return new JoinResult(
                 reads,
                 votes,
-                cluster.ioCounter(learner, "rchar"),
-                cluster.ioCounter(learner, "wchar"),
-                cluster.diskBytes(learner),
+                cluster.usage.ioCounter(learner.index(), "rchar"),
+                cluster.usage.ioCounter(learner.index(), "wchar"),
+                cluster.usage.diskBytes(learner.index()),
                 before,
                 during);
     }

@@ -1,13 +1,15 @@
 package io.jangada.bench.scenario;
 
-import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.cluster.BenchCluster;
+import io.jangada.bench.cluster.Learner;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.StoreFiller;
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.Statistics;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 
 /** Measures what a store of a given size costs one product: memory, disk, restart and join. */
 public record LargeStoreBench(int times) {
@@ -32,8 +34,8 @@ public record LargeStoreBench(int times) {
     public StoreCost run(ServerProduct product, long keys, Path directory)
             throws IOException, InterruptedException {
         BenchOutput.progress("starting three members of " + product.label + " in " + directory);
-        try (ProcessCluster cluster =
-                ProcessCluster.start(product, directory, RestartBench.FREQUENT_SNAPSHOTS)) {
+        try (BenchCluster cluster =
+                BenchCluster.start(product, directory, RestartBench.FREQUENT_SNAPSHOTS)) {
             StoreFiller filler = new StoreFiller(cluster);
             BenchOutput.progress("writing " + keys + " keys");
             long startNanos = System.nanoTime();
@@ -45,9 +47,9 @@ public record LargeStoreBench(int times) {
             long disk = 0;
             for (int member = 0; member < cluster.size(); member++) {
                 filler.verifySample(member, keys);
-                disk = Math.max(disk, cluster.diskBytes(member));
+                disk = Math.max(disk, cluster.usage.diskBytes(member));
             }
-            long resident = cluster.statusBytesMax("VmRSS");
+            long resident = cluster.usage.statusBytesMax("VmRSS");
             double[] member = new double[times];
             double[] all = new double[times];
             for (int i = 0; i < times; i++) {
@@ -57,8 +59,8 @@ public record LargeStoreBench(int times) {
             for (int i = 0; i < cluster.size(); i++) {
                 filler.verifySample(i, keys);
             }
-            long restarted = cluster.statusBytesMax("VmRSS");
-            long anonymous = cluster.statusBytesMax("RssAnon");
+            long restarted = cluster.usage.statusBytesMax("VmRSS");
+            long anonymous = cluster.usage.statusBytesMax("RssAnon");
             double join = join(cluster, filler, keys);
             StoreCost cost =
                     new StoreCost(
@@ -75,26 +77,24 @@ public record LargeStoreBench(int times) {
     }
 
     /** Kills the members, and returns the seconds until each has served a linearizable read. */
-    private static double restart(ProcessCluster cluster, int... members) throws IOException {
-        for (int member : members) {
-            cluster.kill(member);
-        }
+    private static double restart(BenchCluster cluster, int... members) {
+        IntStream.of(members).forEach(cluster::kill);
         double seconds = cluster.restartAndAwait(members);
         BenchOutput.progress("restart of %d: %.2f s".formatted(members.length, seconds));
         return seconds;
     }
 
     /** Returns the seconds until a new member votes and has served a linearizable read. */
-    private static double join(ProcessCluster cluster, StoreFiller filler, long keys)
+    private static double join(BenchCluster cluster, StoreFiller filler, long keys)
             throws IOException {
-        long id = cluster.addLearner();
+        Learner learner = Learner.add(cluster);
         long startNanos = System.nanoTime();
-        int learner = cluster.startLearner();
-        cluster.awaitKey(learner, StoreFiller.key(keys - 1));
-        cluster.promote(id);
-        cluster.awaitServing(learner);
+        cluster.start(learner.index());
+        cluster.awaitKey(learner.index(), StoreFiller.key(keys - 1));
+        learner.promote();
+        cluster.awaitServing(learner.index());
         double seconds = (System.nanoTime() - startNanos) / 1e9;
-        filler.verifySample(learner, keys);
+        filler.verifySample(learner.index(), keys);
         return seconds;
     }
 }

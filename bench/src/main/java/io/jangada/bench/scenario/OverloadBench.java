@@ -1,10 +1,11 @@
 package io.jangada.bench.scenario;
 
-import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.cluster.BenchCluster;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.OpenLoopLoad;
 import io.jangada.bench.load.OpenLoopLoad.RunCounts;
 import io.jangada.bench.report.BenchOutput;
+import io.jangada.testing.cluster.MemberHosts;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,8 +24,17 @@ import java.util.function.Supplier;
 public record OverloadBench(double seconds, List<Double> multiples, int rounds) {
     public static final List<Double> DEFAULT_MULTIPLES = List.of(1.0, 2.0, 4.0, 10.0);
     private static final String CPU = "0";
-    private static final ProcessCluster.ResourceLimits LIMITS =
-            new ProcessCluster.ResourceLimits(List.of("taskset", "-c", CPU), "512m");
+
+    /** The members share one CPU, and have heaps of 512 MiB. */
+    private static final MemberHosts LIMITS =
+            new MemberHosts() {
+                @Override
+                public List<String> commandPrefix(int member) {
+                    String options = System.getenv().getOrDefault("JANGADA_JAVA_OPTS", "");
+                    String variable = "JANGADA_JAVA_OPTS=" + options + " -Xmx512m";
+                    return List.of("env", variable, "taskset", "-c", CPU);
+                }
+            };
 
     /** Enough requests in flight to keep the members busy, and few enough that none is rejected. */
     private static final int CONCURRENCY = 64;
@@ -58,11 +68,11 @@ public record OverloadBench(double seconds, List<Double> multiples, int rounds) 
     public ControlledOverload run(
             ServerProduct product,
             Path directory,
-            Function<ProcessCluster, BackgroundClients> background)
+            Function<BenchCluster, BackgroundClients> background)
             throws IOException {
         BenchOutput.progress(
                 "starting three members of " + product.label + " on one CPU in " + directory);
-        try (ProcessCluster cluster = ProcessCluster.start(product, directory, LIMITS, List.of());
+        try (BenchCluster cluster = BenchCluster.start(product, directory, LIMITS, List.of());
                 OpenLoopLoad load = new OpenLoopLoad(cluster);
                 CpuControl control = new CpuControl(CPU)) {
             BenchOutput.progress("warming up");
@@ -88,7 +98,7 @@ public record OverloadBench(double seconds, List<Double> multiples, int rounds) 
             BenchOutput.progress("verifying the acknowledged writes");
             BenchOutput.progress("verified " + load.verify() + " transactions");
             return new ControlledOverload(
-                    measured.result(product.label, cluster.residentBytesMax()), speeds);
+                    measured.result(product.label, cluster.usage.residentBytesMax()), speeds);
         }
     }
 

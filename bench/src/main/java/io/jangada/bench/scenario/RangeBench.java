@@ -2,8 +2,8 @@ package io.jangada.bench.scenario;
 
 import static io.jangada.bench.report.Target.Bound.AT_MOST;
 
-import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.cluster.BenchCluster;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.RangeLoad;
 import io.jangada.bench.report.BenchOutput;
 import io.jangada.bench.report.Figure;
@@ -65,9 +65,9 @@ public record RangeBench(
 
     public List<Figure> run(Path directory) throws IOException, InterruptedException {
         List<Figure> figures = new ArrayList<>();
-        try (ProcessCluster jangada =
-                        ProcessCluster.start(ServerProduct.JANGADA, directory, 1, null);
-                ProcessCluster etcd = ProcessCluster.start(ServerProduct.ETCD, directory, 1, null);
+        try (BenchCluster jangada =
+                        BenchCluster.start(ServerProduct.JANGADA, directory, 1, null);
+                BenchCluster etcd = BenchCluster.start(ServerProduct.ETCD, directory, 1, null);
                 RangeLoad ours = new RangeLoad(jangada, valueBytes);
                 RangeLoad theirs = new RangeLoad(etcd, valueBytes)) {
             Map<Work, Double> small = measure(keys, 2, ours, theirs, figures);

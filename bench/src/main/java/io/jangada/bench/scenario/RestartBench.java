@@ -1,7 +1,7 @@
 package io.jangada.bench.scenario;
 
-import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.cluster.BenchCluster;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.StoreFiller;
 import io.jangada.bench.report.BenchOutput;
 
@@ -30,7 +30,7 @@ public record RestartBench(int mebibytes, int times) {
     public List<RestartResult> run(ServerProduct product, Path directory)
             throws IOException, InterruptedException {
         BenchOutput.progress("starting three members of " + product.label + " in " + directory);
-        try (ProcessCluster cluster = ProcessCluster.start(product, directory, logOnly(product))) {
+        try (BenchCluster cluster = BenchCluster.start(product, directory, logOnly(product))) {
             List<RestartResult> rows = new ArrayList<>();
             BenchOutput.progress("writing " + mebibytes + " MiB");
             new StoreFiller(cluster).fill((long) mebibytes << 20);
@@ -51,7 +51,7 @@ public record RestartBench(int mebibytes, int times) {
                 : List.of("--snapshot-bytes", Long.toString(Long.MAX_VALUE));
     }
 
-    private RestartResult measure(String state, ProcessCluster cluster) throws IOException {
+    private RestartResult measure(String state, BenchCluster cluster) throws IOException {
         int follower = (cluster.leader() + 1) % cluster.size();
         List<Double> seconds = new ArrayList<>();
         for (int i = 0; i < times; i++) {
@@ -60,6 +60,6 @@ public record RestartBench(int mebibytes, int times) {
             seconds.add(took);
             BenchOutput.progress("%s, %s: %.2f s".formatted(cluster.product.label, state, took));
         }
-        return new RestartResult(state, seconds, cluster.diskBytes(follower));
+        return new RestartResult(state, seconds, cluster.usage.diskBytes(follower));
     }
 }

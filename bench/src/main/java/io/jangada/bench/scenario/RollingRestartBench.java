@@ -1,6 +1,6 @@
 package io.jangada.bench.scenario;
 
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.load.SteadyWriter;
 import io.jangada.bench.load.SteadyWriter.SteadyMeasurement;
 
@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  *     SIGTERM
  */
 public record RollingRestartBench(double putsPerSecond, double settleSeconds) {
-    public SteadyMeasurement run(ProcessCluster cluster) throws IOException, InterruptedException {
+    public SteadyMeasurement run(BenchCluster cluster) throws IOException, InterruptedException {
         int leader = cluster.leader();
         try (SteadyWriter writer = new SteadyWriter(cluster, putsPerSecond)) {
             TimeUnit.SECONDS.sleep(1);

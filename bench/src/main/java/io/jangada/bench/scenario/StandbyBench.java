@@ -2,11 +2,11 @@ package io.jangada.bench.scenario;
 
 import static io.jangada.bench.load.ClosedLoopLoad.OperationKind.PUT;
 
+import io.jangada.bench.cluster.BenchCluster;
 import io.jangada.bench.cluster.ClusterCopies;
 import io.jangada.bench.cluster.ExternalCommands;
 import io.jangada.bench.cluster.Polling;
-import io.jangada.bench.cluster.ProcessCluster;
-import io.jangada.bench.cluster.ProcessCluster.ServerProduct;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.ClosedLoopLoad;
 import io.jangada.bench.load.SteadyWriter;
 import io.jangada.bench.load.StoreFiller;
@@ -47,7 +47,7 @@ public final class StandbyBench {
     /** Offers etcd half of its peak rate; throws if the standby differs from it afterwards. */
     public static Following follow(Path directory, double warmUpSeconds, double seconds)
             throws IOException, InterruptedException {
-        try (var etcd = ProcessCluster.start(ServerProduct.ETCD, directory, List.of())) {
+        try (var etcd = BenchCluster.start(ServerProduct.ETCD, directory, List.of())) {
             ClosedLoopLoad peak = new ClosedLoopLoad(etcd);
             peak.run(PUT, PEAK_CLIENTS, false, Math.min(warmUpSeconds, ETCD_WARM_UP_MAX_SECONDS));
             double rate = peak.run(PUT, PEAK_CLIENTS, false, seconds).rate() / 2;
@@ -65,7 +65,7 @@ public final class StandbyBench {
 
     /** Returns when the standby has caught up, so that the next load finds no backlog. */
     private static Following offer(
-            ProcessCluster etcd, ProcessCluster standby, double rate, double seconds)
+            BenchCluster etcd, BenchCluster standby, double rate, double seconds)
             throws InterruptedException {
         Following measured;
         long first = etcd.revisions().getMax();
@@ -95,7 +95,7 @@ public final class StandbyBench {
     /** Moves {@code keys} both ways; throws if a sample of them has a wrong value afterwards. */
     public static Migration migrate(Path directory, long keys)
             throws IOException, InterruptedException {
-        try (var etcd = ProcessCluster.start(ServerProduct.ETCD, directory, List.of())) {
+        try (var etcd = BenchCluster.start(ServerProduct.ETCD, directory, List.of())) {
             BenchOutput.progress(BenchOutput.format("writing %,d keys to etcd", keys));
             new StoreFiller(etcd, VALUE_BYTES).fillKeys(keys);
             Path standbyData = Files.createDirectory(directory.resolve("standby"));
@@ -116,7 +116,7 @@ public final class StandbyBench {
         }
     }
 
-    private static double restoreSeconds(ProcessCluster etcd, Path directory, long keys)
+    private static double restoreSeconds(BenchCluster etcd, Path directory, long keys)
             throws IOException, InterruptedException {
         Path snapshot = directory.resolve("etcd.db");
         long startNanos = System.nanoTime();
@@ -134,15 +134,15 @@ public final class StandbyBench {
         }
     }
 
-    private static String runStandbyCommand(ProcessCluster standby, String action)
+    private static String runStandbyCommand(BenchCluster standby, String action)
             throws IOException, InterruptedException {
         String endpoints = "--endpoints=" + standby.clientUrl(0);
         return ExternalCommands.run(
-                        List.of(ProcessCluster.launcher(), "standby", action, endpoints))
+                        List.of(ServerProduct.launcher(), "standby", action, endpoints))
                 .strip();
     }
 
-    private static void awaitRevision(ProcessCluster standby, long revision) {
+    private static void awaitRevision(BenchCluster standby, long revision) {
         Polling.untilTrue(
                 "the standby did not reach revision " + revision,
                 CATCH_UP_TIMEOUT_SECONDS,

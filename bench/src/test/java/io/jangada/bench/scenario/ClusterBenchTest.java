@@ -3,7 +3,7 @@ package io.jangada.bench.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.jangada.bench.cluster.ProcessCluster;
+import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.ClosedLoopLoad.OperationKind;
 import io.jangada.bench.scenario.ClusterBench.BenchWorkload;
 
@@ -24,11 +24,11 @@ final class ClusterBenchTest {
 
     @Test
     void capsWarmUpOnlyForEtcd() {
-        assertThat(new ClusterBench(1, 400).warmUpSecondsFor(ProcessCluster.ServerProduct.JANGADA))
+        assertThat(new ClusterBench(1, 400).warmUpSecondsFor(ServerProduct.JANGADA))
                 .isEqualTo(400);
-        assertThat(new ClusterBench(1, 400).warmUpSecondsFor(ProcessCluster.ServerProduct.ETCD))
+        assertThat(new ClusterBench(1, 400).warmUpSecondsFor(ServerProduct.ETCD))
                 .isEqualTo(30);
-        assertThat(new ClusterBench(1, 3).warmUpSecondsFor(ProcessCluster.ServerProduct.ETCD))
+        assertThat(new ClusterBench(1, 3).warmUpSecondsFor(ServerProduct.ETCD))
                 .isEqualTo(3);
     }
 

@@ -165,20 +165,8 @@ final class BackupIT {
     }
 
     private static void restore(int member, String directoryName, Path file, String... flags) {
-        List<String> arguments =
-                new ArrayList<>(
-                        List.of(
-                                "snapshot",
-                                "restore",
-                                file.toString(),
-                                "--name",
-                                EndToEndCluster.name(member),
-                                "--data-dir",
-                                data(member, directoryName).toString(),
-                                "--initial-cluster",
-                                CLUSTER.initialCluster(),
-                                "--initial-advertise-peer-urls",
-                                CLUSTER.peer(member)));
+        List<String> arguments = new ArrayList<>(List.of("snapshot", "restore", file.toString()));
+        arguments.addAll(CLUSTER.identityFlags(member, data(member, directoryName)));
         arguments.addAll(List.of(flags));
         ExitResult run = JangadaCommand.runTool(folder, arguments.toArray(String[]::new));
         assertThat(run.out()).startsWith("Restored ");

@@ -1,8 +1,7 @@
 package io.jangada.e2e.backup;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.backup.BackupFile;
 import io.jangada.client.CallException;
@@ -21,7 +20,9 @@ import io.jangada.testing.Await;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
@@ -209,22 +210,10 @@ final class ContinuousBackupScenario {
     }
 
     private ExitResult restore(int member, Path data, long revision) {
-        return target.runTool(
-                cluster.directory(),
-                "snapshot",
-                "restore",
-                "--from",
-                target.location(),
-                "--to-revision",
-                "" + revision,
-                "--name",
-                EndToEndCluster.name(member),
-                "--data-dir",
-                "" + data,
-                "--initial-cluster",
-                cluster.initialCluster(),
-                "--initial-advertise-peer-urls",
-                cluster.peer(member));
+        List<String> arguments = new ArrayList<>(List.of("snapshot", "restore"));
+        arguments.addAll(List.of("--from", target.location(), "--to-revision", "" + revision));
+        arguments.addAll(cluster.identityFlags(member, data));
+        return target.runTool(cluster.directory(), arguments.toArray(String[]::new));
     }
 
     /** Each member restores by itself. They form a cluster only if their results are the same. */

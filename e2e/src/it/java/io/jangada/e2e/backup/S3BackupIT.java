@@ -78,11 +78,6 @@ final class S3BackupIT {
         }
 
         @Override
-        public String host(int member) {
-            return loopback.host(member);
-        }
-
-        @Override
         public Path data(int member) {
             return loopback.data(member);
         }

@@ -27,7 +27,7 @@ final class RandomFaultsScenario {
             new ProcessFaultInjector(cluster, network, clocks, seed, counts).run(clients, limit);
             checker.checkAll(clients);
             counts.merge("puts acknowledged", clients.acknowledged(), Long::sum);
-        } catch (AssertionError failed) {
+        } catch (AssertionError | RuntimeException failed) {
             cluster.showLogs();
             throw failed;
         } finally {

@@ -9,6 +9,7 @@ import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
+import io.jangada.testing.cluster.ProcessCluster;
 
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
@@ -19,32 +20,24 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * A JUnit extension that runs three members, or a single one, as processes, by default on loopback,
  * for the tests of one class and its nested classes. When a test fails, it prints the end of each
- * member's log. Members are numbered from 0.
+ * member's log.
  */
-public final class EndToEndCluster
+public final class EndToEndCluster extends ProcessCluster<TestProcess>
         implements BeforeAllCallback, AfterTestExecutionCallback, AfterAllCallback {
-    public static final int MEMBERS = 3;
-
     private static final Duration PROBE_TIMEOUT = Duration.ofMillis(500);
 
     private final MemberEnvironment environment;
-    private final String scheme;
     private final List<String> flags;
-    private final List<Integer> clientPorts = FreePorts.free(MEMBERS);
-    private final List<Integer> peerPorts = FreePorts.free(MEMBERS);
-    private List<Integer> advertisedPeerPorts = peerPorts;
-    private final TestProcess[] members;
     private final Client client;
     private final Client probe;
     private Path directory = Path.of("");
@@ -53,12 +46,11 @@ public final class EndToEndCluster
     private EndToEndCluster(
             int size,
             MemberEnvironment environment,
-            String scheme,
+            boolean tls,
             List<String> flags,
             Client.Builder clients) {
-        members = new TestProcess[size];
+        super(environment, tls, FreePorts.free(2 * size));
         this.environment = environment;
-        this.scheme = scheme;
         this.flags = flags;
         client = clients.endpoints(endpoints()).build();
         probe = client.withTimeout(PROBE_TIMEOUT);
@@ -72,12 +64,12 @@ public final class EndToEndCluster
     /** Returns a cluster of one member, for a test that is not about replication. */
     public static EndToEndCluster single(String... flags) {
         return new EndToEndCluster(
-                1, new MemberEnvironment.Loopback(), "http://", List.of(flags), Client.builder());
+                1, new MemberEnvironment.Loopback(), false, List.of(flags), Client.builder());
     }
 
     /** As {@link #secure}, with one member. */
     public static EndToEndCluster secureSingle(List<String> flags, Client.Builder clients) {
-        return new EndToEndCluster(1, new MemberEnvironment.Loopback(), "https://", flags, clients);
+        return new EndToEndCluster(1, new MemberEnvironment.Loopback(), true, flags, clients);
     }
 
     /** Gives the members this maximum heap, such as {@code 768m}. */
@@ -88,8 +80,7 @@ public final class EndToEndCluster
 
     /** Returns a cluster that runs in the given environment. */
     public static EndToEndCluster in(MemberEnvironment environment, String... flags) {
-        return new EndToEndCluster(
-                MEMBERS, environment, "http://", List.of(flags), Client.builder());
+        return new EndToEndCluster(MEMBERS, environment, false, List.of(flags), Client.builder());
     }
 
     /**
@@ -97,8 +88,7 @@ public final class EndToEndCluster
      * accepts.
      */
     public static EndToEndCluster secure(List<String> flags, Client.Builder clients) {
-        return new EndToEndCluster(
-                MEMBERS, new MemberEnvironment.Loopback(), "https://", flags, clients);
+        return new EndToEndCluster(MEMBERS, new MemberEnvironment.Loopback(), true, flags, clients);
     }
 
     /**
@@ -107,11 +97,7 @@ public final class EndToEndCluster
     public static EndToEndCluster withUser(
             MemberEnvironment environment, String user, String password, String... flags) {
         return new EndToEndCluster(
-                MEMBERS,
-                environment,
-                "http://",
-                List.of(flags),
-                Client.builder().user(user, password));
+                MEMBERS, environment, false, List.of(flags), Client.builder().user(user, password));
     }
 
     /**
@@ -144,7 +130,7 @@ public final class EndToEndCluster
 
     /** Starts all members, for a test that does not use this as an extension. */
     public void startAll() throws IOException {
-        startAll(JangadaCommand.server());
+        startAll(server());
     }
 
     /** Starts all members with the command {@code server}, for example that of another release. */
@@ -155,12 +141,12 @@ public final class EndToEndCluster
     /** Also lets {@code prepare} fill each member's {@link #data} first. */
     public void startAll(List<String> server, IntConsumer prepare) throws IOException {
         launchAll(server, prepare);
-        IntStream.range(0, members.length).forEach(this::awaitServing);
+        IntStream.range(0, size()).forEach(this::awaitServing);
     }
 
     /** Starts all members, and does not wait until they serve. */
     public void launchAll() throws IOException {
-        launchAll(JangadaCommand.server(), _ -> {});
+        launchAll(server(), _ -> {});
     }
 
     private void launchAll(List<String> server, IntConsumer prepare) throws IOException {
@@ -170,8 +156,8 @@ public final class EndToEndCluster
                         ? DiskTempDirFactory.create()
                         : Files.createTempDirectory(Path.of(parent), "run");
         environment.open(directory);
-        IntStream.range(0, members.length).forEach(prepare);
-        IntStream.range(0, members.length).forEach(i -> start(i, command(i, data(i), server)));
+        IntStream.range(0, size()).forEach(prepare);
+        IntStream.range(0, size()).forEach(i -> start(i, command(i, data(i), server)));
     }
 
     @Override
@@ -191,11 +177,7 @@ public final class EndToEndCluster
     /** Kills all members and deletes their files. */
     public void shutDown() throws IOException {
         client.close();
-        for (TestProcess member : members) {
-            if (member != null) {
-                member.close();
-            }
-        }
+        members().forEach(TestProcess::close);
         environment.close();
         if (directory.toString().isEmpty()) {
             return; // It never started, and the empty path is the working directory.
@@ -203,30 +185,8 @@ public final class EndToEndCluster
         DiskTempDirFactory.delete(directory);
     }
 
-    /**
-     * Makes the members advertise other peer ports than they listen on, for example those of
-     * proxies.
-     */
-    public void advertise(List<Integer> ports) {
-        advertisedPeerPorts = List.copyOf(ports);
-    }
-
-    public List<Integer> peerPorts() {
-        return peerPorts;
-    }
-
     public Path directory() {
         return directory;
-    }
-
-    public List<String> endpoints() {
-        return IntStream.range(0, members.length)
-                .mapToObj(i -> environment.host(i) + ":" + clientPorts.get(i))
-                .toList();
-    }
-
-    public String endpoint(int i) {
-        return endpoints().get(i);
     }
 
     /** Returns a client for all members. */
@@ -239,78 +199,38 @@ public final class EndToEndCluster
         return client.pinnedTo(endpoint(i));
     }
 
-    public TestProcess member(int i) {
-        return members[i];
-    }
-
-    /** Starts or restarts a member. */
-    public void start(int i) {
-        start(i, data(i));
-    }
-
-    /** Starts a member on another data directory. */
-    public void start(int i, Path data) {
-        start(i, command(i, data));
-    }
-
-    /** Starts a member with a custom command. */
-    public void start(int i, List<String> command) {
-        members[i] = TestProcess.start(log(i), command);
-    }
-
-    /** Returns the command that runs member {@code i} on the data directory {@code data}. */
-    public List<String> command(int i, Path data) {
-        return command(i, data, JangadaCommand.server());
-    }
-
-    /**
-     * Like {@link #command(int, Path)}, with {@code server} in the place of this build's server.
-     */
-    public List<String> command(int i, Path data, List<String> server) {
-        List<String> command = new ArrayList<>(environment.commandPrefix(i));
-        command.addAll(server);
-        command.addAll(command.indexOf("-cp"), jvmOptions);
-        String client = scheme + endpoint(i);
-        command.addAll(List.of("--name", name(i), "--data-dir", data.toString()));
-        command.addAll(List.of("--listen-client-urls", client, "--advertise-client-urls", client));
-        command.addAll(List.of("--listen-peer-urls", listenPeer(i)));
-        command.addAll(List.of("--initial-advertise-peer-urls", peer(i)));
-        command.addAll(List.of("--initial-cluster", initialCluster()));
-        command.addAll(flags);
-        return command;
-    }
-
-    private String listenPeer(int i) {
-        return scheme + environment.host(i) + ":" + peerPorts.get(i);
-    }
-
-    public String initialCluster() {
-        return IntStream.range(0, members.length)
-                .mapToObj(i -> name(i) + "=" + peer(i))
-                .collect(Collectors.joining(","));
-    }
-
-    public static String name(int i) {
-        return "m" + i;
-    }
-
-    public String peer(int i) {
-        return scheme + environment.host(i) + ":" + advertisedPeerPorts.get(i);
-    }
-
+    @Override
     public Path data(int i) {
         return environment.data(i);
     }
 
-    private Path log(int i) {
-        return directory.resolve(name(i) + ".log");
+    @Override
+    protected List<String> server() {
+        return JangadaCommand.server();
     }
 
-    /** Kills members with SIGKILL, all at once, and waits until they are gone. */
+    @Override
+    public List<String> command(int i, Path data, List<String> server) {
+        List<String> command = super.command(i, data, server);
+        command.addAll(command.indexOf("-cp"), jvmOptions);
+        return command;
+    }
+
+    @Override
+    protected List<String> flags(int i) {
+        return flags;
+    }
+
+    @Override
+    protected TestProcess launch(int i, List<String> command) {
+        return TestProcess.start(directory.resolve(name(i) + ".log"), command);
+    }
+
+    /** Also asserts that no member had exited before the signal. */
+    @Override
     public void kill(int... indexes) {
-        List<TestProcess> programs = IntStream.of(indexes).mapToObj(this::member).toList();
-        programs.forEach(TestProcess::kill);
-        programs.forEach(program -> assertThat(program.awaitExit()).isEqualTo(137));
+        super.kill(indexes);
+        IntStream.of(indexes).forEach(i -> assertThat(member(i).awaitExit()).isEqualTo(137));
     }
 
     /**
@@ -330,19 +250,19 @@ public final class EndToEndCluster
                 });
     }
 
-    /** Waits until a member serves linearizable reads. */
-    public void awaitServing(int i) {
+    @Override
+    protected void await(String description, BooleanSupplier condition) {
+        Await.sparingly(description, condition);
+    }
+
+    @Override
+    protected boolean isServing(int i) {
         Client at = probe.pinnedTo(endpoint(i)).withTimeout(PROBE_TIMEOUT);
-        Await.sparingly(
-                name(i) + " serves",
-                () -> {
-                    try {
-                        return at.get(Operation.Get.of(Range.key("serving"))).count() >= 0;
-                    } catch (CallException notYet) {
-                        assertThat(member(i).isAlive()).as("%s lives", name(i)).isTrue();
-                        return false;
-                    }
-                });
+        try {
+            return at.get(Operation.Get.of(Range.key("serving"))).count() >= 0;
+        } catch (CallException notYet) {
+            return false;
+        }
     }
 
     /** Returns a member's status, or nothing if it does not respond. */
@@ -354,47 +274,9 @@ public final class EndToEndCluster
         }
     }
 
-    /** Returns the member's term if it reports itself as leader, and otherwise 0. */
-    public long leaderTerm(int i) {
-        return status(i)
-                .filter(status -> status.leader() == status.header().memberId())
-                .map(MemberStatus::raftTerm)
-                .orElse(0L);
-    }
-
-    /**
-     * Waits until one of these members is the leader and another one knows a leader in that term.
-     */
-    public int awaitLeader(int... among) {
-        int[] found = {-1};
-        Await.sparingly(
-                "a leader",
-                () -> {
-                    found[0] = leader(among);
-                    return found[0] >= 0;
-                });
-        return found[0];
-    }
-
-    public int awaitLeader() {
-        return awaitLeader(0, 1, 2);
-    }
-
-    private int leader(int... among) {
-        List<MemberStatus> statuses =
-                IntStream.of(among).mapToObj(this::status).flatMap(Optional::stream).toList();
-        for (int i : among) {
-            long term = leaderTerm(i);
-            long followers =
-                    statuses.stream()
-                            .filter(status -> term > 0 && status.raftTerm() == term)
-                            .filter(status -> status.leader() != 0)
-                            .count();
-            if (followers >= 2) {
-                return i;
-            }
-        }
-        return -1;
+    @Override
+    protected Optional<RaftStatus> raftStatus(int i) {
+        return status(i).map(s -> new RaftStatus(s.header().memberId(), s.leader(), s.raftTerm()));
     }
 
     /** The members other than {@code i}. */
@@ -404,10 +286,7 @@ public final class EndToEndCluster
 
     @SuppressWarnings("SystemOut")
     public void showLogs() {
-        for (TestProcess member : members) {
-            if (member == null) {
-                continue;
-            }
+        for (TestProcess member : members()) {
             System.out.println("---- the end of a member's log, process " + member.pid());
             System.out.println(member.logTail());
         }

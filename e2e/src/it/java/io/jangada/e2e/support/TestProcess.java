@@ -3,18 +3,17 @@ package io.jangada.e2e.support;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.testing.Await;
+import io.jangada.testing.cluster.LoggedProcess;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,7 +21,7 @@ import java.util.regex.Pattern;
  * A process started by a test, with its output in a file. Its standard input is a pipe from this
  * JVM, so a member that stops at the end of its input also stops when this JVM dies.
  */
-public final class TestProcess implements AutoCloseable {
+public final class TestProcess extends LoggedProcess {
     /** The date format of jcmd. */
     private static final DateTimeFormatter DATE =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSxx");
@@ -34,12 +33,8 @@ public final class TestProcess implements AutoCloseable {
     private static final String QUICK_START =
             C1_ONLY + " -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
 
-    private final Process process;
-    private final Path log;
-
-    private TestProcess(Process process, Path log) {
-        this.process = process;
-        this.log = log;
+    private TestProcess(Path log, ProcessBuilder builder) {
+        super(log, builder);
     }
 
     /** The output and exit status of a finished program. */
@@ -47,21 +42,12 @@ public final class TestProcess implements AutoCloseable {
 
     /** Starts a process without the environment variables that configure etcd's programs. */
     public static TestProcess start(Path log, List<String> command) {
-        ProcessBuilder builder =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().keySet().removeIf(name -> name.startsWith("ETCD"));
-        builder.environment().put("JANGADA_NO_BUILD", "1");
         // The launcher's JVMs, and the demo's members, end before C2 would pay off.
         builder.environment()
                 .put("JANGADA_JAVA_OPTS", QUICK_START + " -Djangada.memberFlags=" + C1_ONLY);
-        builder.environment().put("JANGADA_JAVA_HOME", System.getProperty("java.home"));
-        try {
-            return new TestProcess(builder.start(), log);
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
+        return new TestProcess(log, builder);
     }
 
     /** Runs a program to its end. */
@@ -98,15 +84,6 @@ public final class TestProcess implements AutoCloseable {
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
-    }
-
-    /** SIGKILL, within microseconds. */
-    public void kill() {
-        process.destroyForcibly();
-    }
-
-    public long pid() {
-        return process.pid();
     }
 
     /**
@@ -153,30 +130,8 @@ public final class TestProcess implements AutoCloseable {
         return run(log.resolveSibling(""), all).out();
     }
 
-    public boolean isAlive() {
-        return process.isAlive();
-    }
-
     public ProcessHandle handle() {
         return process.toHandle();
-    }
-
-    /**
-     * Waits for the exit and returns the status, which is 128 plus the number of a fatal signal.
-     */
-    public int awaitExit() {
-        return awaitExit(Await.TIMEOUT);
-    }
-
-    public int awaitExit(Duration limit) {
-        try {
-            assertThat(process.waitFor(limit.toNanos(), TimeUnit.NANOSECONDS))
-                    .as("process %d ended", pid())
-                    .isTrue();
-            return process.exitValue();
-        } catch (InterruptedException stopped) {
-            throw new IllegalStateException(stopped);
-        }
     }
 
     /** Returns the output so far, including that of earlier processes with the same log file. */
@@ -208,11 +163,5 @@ public final class TestProcess implements AutoCloseable {
         Await.until(
                 "the children of process " + pid() + " end",
                 () -> children.stream().noneMatch(ProcessHandle::isAlive));
-    }
-
-    @Override
-    public void close() {
-        kill();
-        process.onExit().join();
     }
 }
